@@ -366,6 +366,8 @@ export interface Job {
   owner?: { peer: string; term: string };
   /** How many leaders have worked on it. */
   attempts: number;
+  /** The reason for each crash of its worker process. */
+  workerCrashes?: string[];
   createdAt: string;
   startedAt?: string;
   endedAt?: string;

@@ -23,6 +23,7 @@ import type { HostAdapters } from "./host";
 import { keySha256 } from "./identity/known-peers";
 import { RevokedCertificates } from "./identity/revoked";
 import type { SecretsFile } from "./identity/secrets";
+import { CrashMarkers } from "./jobs/crash-markers";
 import { JobEngine } from "./jobs/engine";
 import { JOB_TYPES } from "./jobs/types";
 import type { ClusterSources } from "./metrics/collect";
@@ -70,6 +71,7 @@ export class Runtime {
   private readonly self: string;
   private readonly keys: ClusterKeys;
   private readonly closing = new AbortController();
+  private readonly crashMarkers: CrashMarkers;
   private readonly etcd: EtcdAdapter;
   private readonly signedSince: SignedSince;
   private readonly store: SignedStore;
@@ -95,6 +97,7 @@ export class Runtime {
     const { identity, tls } = config;
     this.self = identity.name;
     this.keys = keys(identity.clusterId);
+    this.crashMarkers = new CrashMarkers(config.runDir, log);
     this.etcd = new EtcdAdapter({ members: etcdMembers(spec, this.self), tls });
     this.unfollow = certificates.onRenewed(() => this.etcd.reconnect());
     this.signedSince = this.newSignedSince();
@@ -237,6 +240,8 @@ export class Runtime {
       records,
       term: adapters.term,
       types: JOB_TYPES,
+      markers: this.crashMarkers,
+      alerts: { raise: (alert) => this.supervision?.alerts.raise(alert) },
       environment: async (inForce) => ({
         identity: config.identity,
         secrets: await secrets.of(inForce),
@@ -427,6 +432,7 @@ export class Runtime {
       startedAt: new Date().toISOString(),
       keySha256: keySha256(new X509Certificate(tls.cert)),
       instance: this.instance,
+      crashedJobs: await this.crashMarkers.found,
     };
     const written = (): Promise<undefined> => this.records.announce(own).then(() => undefined);
     const wait = { what: "etcd", deadlineMs: Infinity, everyMs: 2_000, signal: this.closing.signal };

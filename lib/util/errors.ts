@@ -23,3 +23,6 @@ export class Unavailable extends Error {
     super(message, options);
   }
 }
+
+/** A worker process ended without a result. */
+export class WorkerCrashed extends Error {}

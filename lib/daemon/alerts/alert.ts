@@ -22,6 +22,7 @@ export type AlertName =
   | "BACKUP_OK_ALERT"
   | "DRILL_ALERT"
   | "DRILL_OK_ALERT"
+  | "JOB_CRASH_ALERT"
   | "RECORD_FORGED_ALERT";
 
 export type Severity = "critical" | "warning" | "info";

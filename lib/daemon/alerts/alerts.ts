@@ -48,7 +48,7 @@ const PAYLOADS: Readonly<Record<AlertFormat, (alert: Alert, cluster: string) => 
 const OPEN_MS = 24 * 3600_000;
 /** Something that happens once: long enough to be grouped and sent. */
 const ONCE_MS = 5 * 60_000;
-const ONCE: readonly AlertName[] = ["COMPONENT_RESTART", "VIRTUAL_IP_ALERT"];
+const ONCE: readonly AlertName[] = ["COMPONENT_RESTART", "VIRTUAL_IP_ALERT", "JOB_CRASH_ALERT"];
 /** Fields that tell alerts apart, so that an alert finds the one that it resolves. The other fields are in the description. */
 const IDENTITY = ["node", "ip", "component", "disk", "address", "key"];
 

@@ -227,3 +227,13 @@ export function scheduledMade(what: Scheduled, { name, job }: { name: string; jo
     resolves: SCHEDULED[what].bad,
   };
 }
+
+export function jobCrashed(fields: { job: string; type: string; crashes: number; reason: string }): Alert {
+  const { job, type, crashes, reason } = fields;
+  return {
+    name: "JOB_CRASH_ALERT",
+    severity: "critical",
+    fields,
+    summary: `job ${job} (${type}) failed after it crashed its process ${crashes} times: ${reason}`,
+  };
+}

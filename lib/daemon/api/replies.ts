@@ -239,6 +239,7 @@ export const jobReply: z.ZodType<Job> = z
     detail: z.string().optional(),
     owner: z.object({ peer: z.string(), term }).optional(),
     attempts: z.int().describe("leaders that have worked on it"),
+    workerCrashes: z.array(z.string()).optional().describe("the reason for each crash of its worker process"),
     createdAt: isoTime,
     startedAt: isoTime.optional(),
     endedAt: isoTime.optional(),

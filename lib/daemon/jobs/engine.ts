@@ -4,7 +4,9 @@ import { Conflict, NotFound } from "../../util/errors";
 import type { Log } from "../../util/log";
 import type { Redactor } from "../../util/redact";
 import { messageOf, within } from "../../util/wait";
+import type { AlertSink } from "../alerts/alert";
 import { Changed, NotLeader, type Snapshot, type Versioned } from "../store/records";
+import { type CrashMarkers, daemonCrashes } from "./crash-markers";
 import { Notifier } from "./notifier";
 import { dueJobs, locksOf, submitJob, type Submitted } from "./queue";
 import { hasEnded, inTerm, type JobStore, writeJob } from "./record";
@@ -25,6 +27,8 @@ export interface JobEngineOptions extends JobStore {
   readonly environment: (spec: ClusterSpec) => Promise<JobEnvironment>;
   readonly redactor: Redactor;
   readonly log: Log;
+  readonly alerts: AlertSink;
+  readonly markers: Pick<CrashMarkers, "set" | "clear">;
   /** Longest time between two heartbeats of a running job. @default 3000 */
   readonly heartbeatMs?: number;
   /** How often this peer checks whether it still leads. @default 200 */
@@ -86,6 +90,8 @@ export class JobEngine {
     await within(STOP_MS, "jobs", ended).catch(() =>
       this.o.log.warn(`steps did not stop within ${STOP_MS} ms: ${[...this.active.keys()].join(", ")}`),
     );
+    // A step that ignores its signal hasn't crashed the daemon.
+    await Promise.all([...this.active].map(([id, { term }]) => this.o.markers.clear(id, term)));
   }
 
   /** Throws BadJob, Conflict (the idempotency key is taken), TooManyJobs or NotLeader. */
@@ -159,10 +165,9 @@ export class JobEngine {
     const snapshot = await this.snapshot();
     const due = dueJobs(snapshot, this.o.types, this.active);
     if (due.length > 0) {
-      const spec = this.specOf(snapshot);
-      const environment = await this.o.environment(spec);
+      const environment = await this.o.environment(this.specOf(snapshot));
       if (this.o.term() !== term || this.stopping.signal.aborted) return;
-      for (const stored of due) this.runJob(stored, term, spec, environment);
+      for (const stored of due) this.runJob(stored, term, snapshot, environment);
     }
     this.sweep(snapshot, term);
   }
@@ -181,17 +186,34 @@ export class JobEngine {
     return read;
   }
 
-  private runJob(stored: Versioned<Job>, term: string, spec: ClusterSpec, environment: JobEnvironment): void {
+  private runJob(
+    stored: Versioned<Job>,
+    term: string,
+    snapshot: Snapshot,
+    environment: JobEnvironment,
+  ): void {
     const { id } = stored.value;
-    const { peer, types, heartbeatMs = 3_000 } = this.o;
+    const { peer, types, markers, heartbeatMs = 3_000 } = this.o;
     const type = types.get(stored.value.type);
     const records = inTerm(this.o.records, term, this.o.term);
     const owner = { peer, term };
-    const runner = new Runner(stored, type, { ...this.o, records, owner, spec, environment, heartbeatMs });
-    const done = runner.run().finally(() => {
-      this.active.delete(id);
-      this.refresh();
+    const runner = new Runner(stored, type, {
+      ...this.o,
+      records,
+      owner,
+      spec: this.specOf(snapshot),
+      environment,
+      heartbeatMs,
+      daemonCrashes: daemonCrashes(snapshot, id),
     });
+    const done = markers
+      .set(id, term)
+      .then(() => runner.run())
+      .finally(async () => {
+        await markers.clear(id, term);
+        this.active.delete(id);
+        this.refresh();
+      });
     this.active.set(id, { runner, term, locks: locksOf(types, stored.value), done });
   }
 

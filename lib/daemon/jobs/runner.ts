@@ -1,9 +1,11 @@
 import type { Job, JobStepReport } from "../../api/wire";
 import type { ClusterSpec } from "../../cluster/spec";
-import { Conflict } from "../../util/errors";
+import { Conflict, WorkerCrashed } from "../../util/errors";
 import type { Log } from "../../util/log";
 import type { Redactor } from "../../util/redact";
 import { messageOf } from "../../util/wait";
+import type { AlertSink } from "../alerts/alert";
+import { jobCrashed } from "../alerts/catalogue";
 import { NotLeader, type Versioned } from "../store/records";
 import { tasksUntil } from "../tasks/task";
 import { JobLog } from "./log";
@@ -18,7 +20,13 @@ interface RunnerOptions extends JobStore {
   readonly redactor: Redactor;
   readonly log: Log;
   readonly heartbeatMs: number;
+  readonly alerts: AlertSink;
+  /** One description for each daemon that crashed while it ran this job. */
+  readonly daemonCrashes: readonly string[];
 }
+
+/** A job fails after this many crashes of its worker or daemon. Otherwise it would crash one leader after the other. */
+const MAX_CRASHES = 3;
 
 /** What the steps work with. */
 export type JobEnvironment = Pick<
@@ -144,6 +152,8 @@ export class Runner {
     if (!this.type) {
       throw new Error(`this version (on ${this.o.owner.peer}) knows no job type "${type}"`);
     }
+    // Before any code of the job runs: planning its steps may be what crashes.
+    this.failIfCrashLooping();
     const params = parseParams(this.type, this.record.job.params);
     const steps = this.type.steps(params, this.o.spec);
     await this.record.save({ steps: reportsFor(steps, this.record.job.steps) });
@@ -163,7 +173,7 @@ export class Runner {
       } else {
         this.stop.signal.throwIfAborted();
         this.append(step.title);
-        await step.run(ctx);
+        await this.runWithRestarts(step, ctx);
       }
       this.stop.signal.throwIfAborted();
     } catch (error) {
@@ -171,6 +181,30 @@ export class Runner {
     }
     this.part = 0;
     await this.record.save({ ...this.withStep(index, { state: "done", endedAt: now() }), detail: undefined });
+  }
+
+  private async runWithRestarts(step: JobStep, ctx: JobContext): Promise<void> {
+    for (;;) {
+      try {
+        return await step.run(ctx);
+      } catch (error) {
+        if (!(error instanceof WorkerCrashed)) throw error;
+        const reason = this.clean(`${this.o.owner.peer}: ${error.message}`);
+        this.append(reason, "warn");
+        await this.record.save({ workerCrashes: [...(this.record.job.workerCrashes ?? []), reason] });
+      }
+      this.safePoint();
+      this.failIfCrashLooping();
+    }
+  }
+
+  private failIfCrashLooping(): void {
+    const { id, type, workerCrashes = [] } = this.record.job;
+    const crashes = [...this.o.daemonCrashes, ...workerCrashes];
+    if (crashes.length < MAX_CRASHES) return;
+    const reason = [...new Set(crashes)].join("; ");
+    this.o.alerts.raise(jobCrashed({ job: id, type, crashes: crashes.length, reason }));
+    throw new Error(`the job crashed its process ${crashes.length} times and is not retried: ${reason}`);
   }
 
   /** A check that fails counts as "not done": the step itself then reports why. */

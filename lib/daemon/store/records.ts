@@ -59,6 +59,8 @@ export const peerRecord = record({
   keySha256: z.string().optional(),
   /** As in its PeerSpec. */
   instance: z.string().optional(),
+  /** `<job>@<term>` for each job that was running when this daemon crashed. */
+  crashedJobs: z.array(z.string()).optional(),
 });
 
 /** A certificate of a peer or of its Milvus, which is revoked when that peer has left. Written by that peer's daemon. */
@@ -96,6 +98,7 @@ export const jobRecord = z.looseObject({
   detail: z.string().optional(),
   owner: z.looseObject({ peer: z.string(), term: z.string() }).optional(),
   attempts: z.number().int().nonnegative(),
+  workerCrashes: z.array(z.string()).optional(),
   createdAt: z.string(),
   startedAt: z.string().optional(),
   endedAt: z.string().optional(),

@@ -129,6 +129,8 @@ export class Peer {
       }),
       redactor: cluster.redactor,
       log,
+      alerts: { raise: () => undefined },
+      markers: { set: async () => undefined, clear: async () => undefined },
       tickMs: 2,
       heartbeatMs: 60_000,
       ...change,
