@@ -434,7 +434,7 @@ export interface ProblemReply {
 }
 
 /** One backup. GET /backups lists them, newest first. */
-export interface BackupSummary {
+export interface BackupSummary extends Completeness {
   name: string;
   /** `unfinished`: it is being made, or a job was interrupted while it made or deleted it. `damaged`: its manifest can't be read. */
   state: "complete" | "unfinished" | "damaged";
@@ -452,6 +452,14 @@ export interface BackupSummary {
   unencrypted?: boolean;
 }
 
+/** Daemons before 0.3.0 send neither. */
+export interface Completeness {
+  /** Whether the backup was checked against its source when it was made. */
+  checked?: boolean;
+  /** Why it lacks rows, or may lack some. */
+  warnings?: string[];
+}
+
 export interface BackupList {
   /** Where they are stored. */
   target: string;
@@ -461,15 +469,21 @@ export interface BackupList {
 }
 
 /** GET /backups/{name}. */
-export interface BackupReply {
+export interface BackupReply extends Completeness {
   name: string;
   createdAt: string;
   engine: BackupEngine;
   cluster: { name: string; id: string; milvus: string; generation: number };
   /** It contains all writes that were acknowledged before `from`, and none that started after `to` (UTC). */
   read: { from: string; to: string };
-  /** `read` is for each collection on its own. */
-  collections: { name: string; rows: number; bytes: number; read: { from: string; to: string } }[];
+  /** `read` is for each collection on its own. `rows` were saved; `sourceRows` is count(*) of the source, with duplicate keys. */
+  collections: {
+    name: string;
+    rows: number;
+    sourceRows?: number;
+    bytes: number;
+    read: { from: string; to: string };
+  }[];
 }
 
 /** Reply of PUT /backups/{name}/files/{path}. */

@@ -1,10 +1,11 @@
-import type { BackupReply, BackupSummary } from "../api/wire";
+import type { BackupReply, BackupSummary, Completeness } from "../api/wire";
 import type { BackupEngine } from "../cluster/spec";
 import type { CollectionEntry, Manifest, ReadWindow } from "./manifest";
 import { fullName } from "./portable/names";
+import { isChecked, warningsOf } from "./warnings";
 
 /** What a list shows of a backup. Manifests can be large, so a daemon doesn't keep all of them in memory. */
-export interface About {
+export interface About extends Completeness {
   readonly createdAt: string;
   readonly cluster: Manifest["cluster"];
   readonly engine: BackupEngine;
@@ -25,10 +26,15 @@ export interface CatalogEntry {
   readonly unencrypted?: boolean;
 }
 
-export function aboutOf({ createdAt, cluster, data: { engine, collections } }: Manifest): About {
+export function aboutOf({ createdAt, cluster, data }: Manifest): About {
+  const { engine, collections } = data;
   let rows = 0;
   for (const c of collections) rows += c.rows;
-  return { createdAt, cluster, engine, collections: collections.length, rows };
+  return { createdAt, cluster, engine, collections: collections.length, rows, ...completenessOf(data) };
+}
+
+function completenessOf(data: Manifest["data"]): Completeness {
+  return { checked: isChecked(data), warnings: warningsOf(data) };
 }
 
 /** One line of a list. */
@@ -40,7 +46,7 @@ export function summaryOf({ name, bytes, about, problem, unencrypted }: CatalogE
 }
 
 export function replyOf({ name, createdAt, cluster, data }: Manifest): BackupReply {
-  const about = { name, createdAt, cluster, engine: data.engine };
+  const about = { name, createdAt, cluster, engine: data.engine, ...completenessOf(data) };
   if (data.engine === "portable")
     return { ...about, read: times(data.read), collections: data.collections.map(collectionOf) };
   const { read } = data;
@@ -55,7 +61,7 @@ export function replyOf({ name, createdAt, cluster, data }: Manifest): BackupRep
 
 function collectionOf(c: CollectionEntry): BackupReply["collections"][number] {
   const bytes = c.files.reduce((sum, file) => sum + file.bytes, 0);
-  return { name: fullName(c), rows: c.rows, bytes, read: times(c.read) };
+  return { name: fullName(c), rows: c.rows, sourceRows: c.sourceRows, bytes, read: times(c.read) };
 }
 
 function times({ from, to }: ReadWindow): BackupReply["read"] {

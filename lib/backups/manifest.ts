@@ -2,8 +2,8 @@ import { z } from "zod";
 import { BACKUP_NAME } from "../cluster/backups";
 import { STRATEGIES } from "../cluster/milvus-backup";
 
-/** To be raised if older releases could misread a new format. */
-export const FORMAT = 1;
+/** The data format version of this release. 0.1.0 and 0.2.0 both wrote 1 here. */
+export const FORMAT = 3;
 
 const digest = { bytes: z.number().int().min(0), sha256: z.string().regex(/^[0-9a-f]{64}$/) };
 const params = z.record(z.string(), z.string());
@@ -24,6 +24,8 @@ const field = z.strictObject({
   type: z.string(),
   /** Only of an array. */
   elementType: z.string().optional(),
+  /** The array of structs that it is a field of. */
+  struct: z.string().optional(),
   primaryKey: z.boolean(),
   autoId: z.boolean(),
   partitionKey: z.boolean(),
@@ -73,6 +75,7 @@ const collection = z.strictObject({
   consistencyLevel: z.string(),
   dynamicFields: z.boolean(),
   fields: z.array(field).min(1),
+  structs: z.array(z.strictObject({ name: z.string(), description: z.string(), params })).optional(),
   functions: z.array(milvusFunction),
   indexes: z.array(index),
   /** Their names. If there is a partition key, only their number matters. */
@@ -82,7 +85,12 @@ const collection = z.strictObject({
   /** Replicas in memory; 0 if the collection was not loaded. */
   replicas: z.number().int().min(0),
   read: window,
+  /** Saved rows. */
   rows: z.number().int().min(0),
+  /** count(*) of the source, which includes duplicate keys. Absent if completeness wasn't checked (0.1.0 and 0.2.0). */
+  sourceRows: z.number().int().min(0).optional(),
+  /** Primary keys whose rows Milvus counts, but doesn't return. They are not in the backup. */
+  unreadableKeys: z.array(z.string()).optional(),
   files: z.array(rowFile),
 });
 
@@ -98,6 +106,8 @@ const grant = z.strictObject({
 const access = z.strictObject({
   users: z.array(z.strictObject({ name: z.string(), roles: z.array(z.string()) })),
   roles: z.array(z.strictObject({ name: z.string(), grants: z.array(grant) })),
+  /** Custom ones only. */
+  privilegeGroups: z.array(z.strictObject({ name: z.string(), privileges: z.array(z.string()) })).optional(),
 });
 
 const data = z.strictObject({
@@ -148,7 +158,7 @@ const physical = z.strictObject({
 const anyData = z.discriminatedUnion("engine", [data, physical]);
 
 export const manifestSchema = z.strictObject({
-  format: z.literal(FORMAT),
+  format: z.literal([1, FORMAT]),
   name: z.string().regex(BACKUP_NAME),
   /** The job that made the backup. */
   job: z.string(),

@@ -1,13 +1,14 @@
-import { backupFolder, importFolder } from "../cluster/backups";
+import { backupFolder } from "../cluster/backups";
 import { hostPort } from "../cluster/host";
 import type { ClusterSecrets } from "../cluster/secrets";
 import type { ClusterSpec, S3Storage } from "../cluster/spec";
 import { BucketTarget, type BucketOptions } from "./bucket";
 import { EncryptedTarget } from "./encrypted";
 import { MountedTarget } from "./folder";
-import type { ImportPlace, MilvusAccess } from "./portable/context";
+import type { MilvusAccess } from "./portable/context";
 import { s3Client } from "./s3-client";
 import type { BackupTarget } from "./target";
+import type { Worker } from "./worker/operations";
 
 /** For testing a store while somebody waits: long enough if it is briefly busy, and short if it is down. */
 export const TEST_PATIENCE_MS = 10_000;
@@ -21,8 +22,8 @@ export interface TargetOptions {
 export interface BackupStores {
   /** Where backups of this spec are stored. Throws if the daemon has no key for it. */
   target(spec: ClusterSpec, secrets: ClusterSecrets, o?: TargetOptions): BackupTarget;
-  /** Where Milvus reads files to import; undefined if the daemon can't write there. */
-  imports(spec: ClusterSpec, secrets: ClusterSecrets): ImportPlace | undefined;
+  /** Runs the portable engine. */
+  readonly worker: Worker;
   /** Milvus through a load balancer (host:port), as root. */
   milvus(address: string, password: string): MilvusAccess;
   /** The CA and the certificate (PEM) for milvus-backup, which runs beside the daemon. */
@@ -49,22 +50,6 @@ export function backupTarget(
   const plain =
     target?.kind === "directory" ? new MountedTarget(target) : new BucketTarget({ ...store(), patienceMs });
   return new EncryptedTarget(plain, { encrypts: encryption !== undefined, identity: backupIdentity });
-}
-
-/**
- * Where Milvus' bulk import finds files: in Milvus' own bucket, not encrypted, like its other objects. Undefined if the daemon has no key of
- * this object store.
- */
-export function importPlace(
-  spec: ClusterSpec,
-  secrets: ClusterSecrets,
-  { caPem }: { readonly caPem: string },
-): ImportPlace | undefined {
-  const { storage } = spec;
-  if (storage.kind === "s3" && storage.auth === "iam") return undefined;
-  const at = importFolder(spec);
-  const target = new BucketTarget({ ...milvusStore(spec, secrets, caPem), ...at });
-  return { target, pathOf: (path) => `${at.folder}/${path}` };
 }
 
 /** The object store of Milvus. */

@@ -53,18 +53,6 @@ export function backupFolder(spec: Pick<ClusterSpec, "backups" | "storage">): {
   return { bucket, folder: storage.kind === "s3" ? `${storage.rootPath}-${FOLDER}` : FOLDER };
 }
 
-/** For files of a bulk import, which must be in Milvus' own bucket. */
-const IMPORTS = "imports";
-
-/** Where Milvus imports from. The folder has no slash at its end. */
-export function importFolder({ storage }: Pick<ClusterSpec, "storage">): {
-  readonly bucket: string;
-  readonly folder: string;
-} {
-  const { bucket } = storage;
-  return { bucket, folder: storage.kind === "s3" ? `${storage.rootPath}-${IMPORTS}` : IMPORTS };
-}
-
 /** Why the engine milvus-backup can't be used with these stores. */
 export function milvusBackupProblem(spec: Pick<ClusterSpec, "backups" | "storage">): string | undefined {
   const { backups, storage } = spec;

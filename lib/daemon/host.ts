@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { backupTarget, importPlace } from "../backups/stores";
+import { backupTarget } from "../backups/stores";
+import { processWorker } from "../backups/worker/parent";
 import { DockerAdapter } from "../docker/adapter";
 import { MilvusAdapter } from "../milvus/adapter";
 import { openMilvus } from "../milvus/client";
@@ -32,7 +33,7 @@ export function hostAdapters({ identity, tls, configDir }: DaemonConfig): HostAd
     milvus: new MilvusAdapter(),
     backups: {
       target: (spec, secrets, o) => backupTarget(spec, secrets, { ...o, caPem: tls.ca }),
-      imports: (spec, secrets) => importPlace(spec, secrets, { caPem: tls.ca }),
+      worker: processWorker({ program: process.argv[1]!, caPem: tls.ca }),
       milvus: (address, password) => ({ open: () => openMilvus(address, password) }),
       tls: () => tls,
     },

@@ -34,7 +34,7 @@ const STOP_SECONDS = 10;
 const DOCKER_MS = 120_000;
 
 /**
- * Limits the daemon's memory, whatever passes through it (test/services/daemon-memory.test.ts). Without a limit, Node uses the machine's
+ * Limits the daemon's memory, whatever passes through it. Without a limit, Node uses the machine's
  * memory before it frees any. Of the 96 MiB, the code needs 37, and planning a change of 50 peers less than 32.
  */
 export const DAEMON_ENVIRONMENT = {

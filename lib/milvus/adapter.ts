@@ -42,7 +42,7 @@ export class MilvusAdapter implements Milvus {
     password: string,
     { database = "default", callMs }: SessionOptions = {},
   ): Promise<MilvusSession> {
-    const client = await openMilvus(address, password, callMs);
+    const client = await openMilvus(address, password, { connectMs: callMs });
     await client.useDatabase({ db_name: database });
     return new SdkSession(client, database, callMs);
   }

@@ -1,7 +1,7 @@
 /* eslint-disable @typescript-eslint/no-require-imports -- only the module itself can be changed, not a copy of its exports */
 import { Channel, type ChannelCredentials, type ChannelOptions, type connectivityState } from "@grpc/grpc-js";
 import protoLoader = require("@grpc/proto-loader");
-import { ErrorCode, MilvusClient, type ResStatus } from "@zilliz/milvus2-sdk-node";
+import { type ClientConfig, ErrorCode, MilvusClient, type ResStatus } from "@zilliz/milvus2-sdk-node";
 import protobuf = require("protobufjs");
 import { CA_CERT, MILVUS_INTERNAL_NAME, PEER_CERT, PEER_KEY } from "../cluster/paths";
 import { messageOf } from "../util/wait";
@@ -11,20 +11,31 @@ const CONNECT_MS = 5_000;
 /** gRPC status. */
 const UNAUTHENTICATED = 16;
 
-/** A client that is connected as root. The caller closes it. */
-export async function openMilvus(
+export interface ClientLimits {
+  /** A larger response fails with RESOURCE_EXHAUSTED before it is buffered. @default - unlimited */
+  readonly maxResponseBytes?: number;
+}
+
+/** A client of this cluster's Milvus that is connected as root. The caller closes it. */
+export function openMilvus(
   address: string,
   password: string,
-  connectMs = CONNECT_MS,
+  { connectMs = CONNECT_MS, ...limits }: ClientLimits & { readonly connectMs?: number } = {},
+): Promise<MilvusClient> {
+  const tls = address.startsWith("https://") ? TLS : undefined;
+  return connectMilvus({ address, username: "root", password, timeout: connectMs, tls }, limits);
+}
+
+/** A connected client of any Milvus. The caller closes it. */
+export async function connectMilvus(
+  config: ClientConfig,
+  { maxResponseBytes = -1 }: ClientLimits = {},
 ): Promise<MilvusClient> {
   const client = new MilvusClient({
-    address,
-    username: "root",
-    password,
-    timeout: connectMs,
+    timeout: CONNECT_MS,
     logLevel: "error",
-    channelOptions: CHANNEL_OPTIONS,
-    tls: address.startsWith("https://") ? TLS : undefined,
+    channelOptions: { ...CHANNEL_OPTIONS, "grpc.max_receive_message_length": maxResponseBytes },
+    ...config,
   });
   try {
     await client.connectPromise;

@@ -15,14 +15,11 @@ jest.setTimeout(20 * 60_000);
 
 const { describe: rarely } = onlyLong("backups that are interrupted at each step take minutes");
 
-/** The first is restored by inserting its rows. The second is large enough for a bulk import. */
 const ROWS = { books: 20_000, films: 60_000 };
 const NAMES = ["books", "films"] as const;
 const DIM = 128;
 /** How long the object store is down. */
 const AWAY_SECONDS = 60;
-/** Folder with files for Milvus' import, on the drives of all peers. */
-const IMPORTED = "*/imports/*.parquet";
 
 let lab: Lab;
 let films: Films;
@@ -100,6 +97,23 @@ rarely("a backup", () => {
     },
   );
 
+  test("fails with an alert after three daemons have died while they ran it", async () => {
+    const job = await interrupted("backups drill data", "drill", async ({ id }) => {
+      for (let attempt = 1; attempt <= 3; attempt++) {
+        let running!: Job;
+        await eventually(
+          `attempt ${attempt}`,
+          120_000,
+          async () => (running = await jobOf(id)).attempts >= attempt,
+        );
+        await killDaemon(running);
+      }
+    });
+    expect(job.error).toMatch(/crashed its process 3 times.*the daemon on peer-\d exited unexpectedly/);
+    const log = await onPeer(lab, vmOf(job.owner!.peer).index, "docker logs milvus-onprem");
+    expect(log).toContain(`JOB_CRASH_ALERT job=${job.id}`);
+  });
+
   test("waits for an object store that is down for a minute", async () => {
     const stores = (verb: string) =>
       Promise.all([2, 3].map((n) => onPeer(lab, n, `docker ${verb} milvus-minio`)));
@@ -133,11 +147,11 @@ rarely("a restoration", () => {
     await bothBack();
   });
 
-  test("continues after the leader's daemon was killed during a bulk import", async () => {
+  test("continues after the leader's daemon was killed in the middle of a collection", async () => {
     const job = await interrupted(`restore-backup data ${RENAMED}`, "restore", async (begun) => {
-      await eventually("Milvus has a file to import", 120_000, async () => {
-        return (await onPeer(lab, 1, `find /var/lib/milvus-onprem/minio -path '${IMPORTED}'`)) !== "";
-      });
+      await eventually("the second collection is being written", 120_000, async () =>
+        /films_2: \d+ %/.test((await jobOf(begun.id)).detail ?? ""),
+      );
       await killDaemon(begun);
     });
     await goneOnWith(job);

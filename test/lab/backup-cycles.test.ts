@@ -163,7 +163,7 @@ rarely("a schedule of one backup a minute, and of a drill every third one", () =
     expect(good(drills).length).toBeGreaterThanOrEqual(Math.floor(CYCLES / 3));
     expect(drills.filter(({ state }) => state === "failed")).toEqual([]);
     const log = await onPeer(centre.lab, 1, `milvus-onprem jobs logs ${good(drills)[0]!.id}`);
-    expect(log).toContain(`films: ${ROWS} rows restored, by bulk import`);
+    expect(log).toContain(`films: ${ROWS} rows restored`);
     const backups = await jobsOf(BACKUPS);
     expect(backups.filter(({ state }) => state === "failed")).toEqual([]);
     expect([...(await told("BACKUP_ALERT")), ...(await told("DRILL_ALERT"))]).toEqual([]);

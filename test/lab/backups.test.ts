@@ -52,6 +52,9 @@ test("a backup is completed although its leader dies", async () => {
     "verify-backup succeeded",
   );
   expect(await onPeer(lab, other, "milvus-onprem backups list")).toMatch(/nightly +complete .* 3 +60000 /);
+  expect(await onPeer(lab, other, "milvus-onprem backups show nightly")).toMatch(
+    /checked against the source.*default\/films +20000 +20000 /s,
+  );
 });
 
 test("refuses to restore existing collections, and doesn't change them", async () => {
@@ -84,4 +87,22 @@ test("restores a dropped collection with all rows, under its old name and under 
     expect(await films.count(name)).toBe(ROWS);
     expect(await films.nearest(name)).toEqual(nearest);
   }
+});
+
+test("a job whose worker is killed three times fails with an alert, and the leader keeps its term", async () => {
+  const { leader } = await statusOf(lab, lab.vm(1));
+  const { index } = lab.vms.find((vm) => leader!.peer.endsWith(String(vm.index)))!;
+  const submitted = await onPeer(lab, index, "milvus-onprem backups drill nightly --detach --output json");
+  const { id } = JSON.parse(submitted) as { id: string };
+  const killed = new Set<string>();
+  await eventually("three workers were killed", 60_000, async () => {
+    const pid = (await onPeer(lab, index, "pgrep -f 'daemon --[w]orker' || true")).trim();
+    if (pid !== "" && !killed.has(pid))
+      await onPeer(lab, index, `kill -9 ${pid}`).then(() => killed.add(pid));
+    return killed.size === 3;
+  });
+  const { stdout, stderr } = await lab.exec(lab.vm(index), `milvus-onprem jobs logs ${id}`);
+  expect(stdout + stderr).toMatch(/crashed its process 3 times.*the drill worker was killed by SIGKILL/);
+  expect(await onPeer(lab, index, "docker logs milvus-onprem")).toContain(`JOB_CRASH_ALERT job=${id}`);
+  expect((await statusOf(lab, lab.vm(1))).leader).toEqual(leader);
 });

@@ -30,7 +30,7 @@ const PAGE = 5_000;
 const RATE = 0.03;
 const SLOW_MS = 10_000;
 const ETCD_BYTES = 40 << 20;
-/** The same as in test/services/daemon-memory.test.ts. */
+/** The same as in test/services/backup-memory.test.ts. */
 const MOST_MIB = 256;
 /** Time for a leader to start a step before it is killed. */
 const INTO_MS: Readonly<Record<string, number>> = { data: 5_000, restore: 10_000 };

@@ -2,7 +2,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { exportMilvus, restoreExport, type Elsewhere } from "../../lib/cli/backups/elsewhere";
+import { exportMilvus, restoreExport } from "../../lib/cli/backups/elsewhere";
+import type { Elsewhere } from "../../lib/cli/backups/login";
 import { Films } from "../support/films";
 import { MilvusLite } from "../support/milvus-lite";
 import { PASSWORD, StandaloneMilvus } from "../support/standalone-milvus";

@@ -1,13 +1,12 @@
 /** Backs up rows of a real Milvus 2.3.5 to files, and restores them. */
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConsistencyLevelEnum, DataType, type MilvusClient, promisify } from "@zilliz/milvus2-sdk-node";
 import { FolderTarget } from "../../lib/backups/folder";
 import { type CollectionEntry, manifestSchema, type PortableBackup } from "../../lib/backups/manifest";
 import { backupData, type BackupOptions } from "../../lib/backups/portable/backup";
-import type { EngineContext, ImportPlace } from "../../lib/backups/portable/context";
+import type { EngineContext } from "../../lib/backups/portable/context";
 import { drillData } from "../../lib/backups/portable/drill";
 import { restoreData } from "../../lib/backups/portable/restore";
 import type { PortableRestore } from "../../lib/backups/portable/destinations";
@@ -58,10 +57,9 @@ async function databases(): Promise<{ name: string }[]> {
   return (await client.listDatabases()).db_names.map((name) => ({ name }));
 }
 
-const context = (signal = new AbortController().signal, imports?: ImportPlace): EngineContext => ({
+const context = (signal = new AbortController().signal): EngineContext => ({
   milvus,
   target,
-  imports,
   signal,
   log: (text) => void log.push(text),
   progress: () => undefined,
@@ -85,8 +83,8 @@ async function backup(name: string, o: Partial<BackupOptions> = {}): Promise<Por
   return manifest as PortableBackup;
 }
 
-function restore(manifest: PortableBackup, o: Partial<PortableRestore> = {}, imports?: ImportPlace) {
-  return restoreData(context(undefined, imports), {
+function restore(manifest: PortableBackup, o: Partial<PortableRestore> = {}) {
+  return restoreData(context(), {
     manifest,
     prefix: manifest.name,
     dropExisting: false,
@@ -174,80 +172,46 @@ const TYPES: [string, object, (id: number) => unknown][] = [
   ["texts", element(DataType.VarChar, { max_length: 20 }), (id) => ["", `x${id}`]],
 ];
 
-/** The ways in which rows can be restored. */
-const WAYS: [string, () => ImportPlace | undefined][] = [
-  ["by inserts", () => undefined],
-  ["by bulk import", () => milvus.imports],
-];
+test("restores all types of 2.3.5 unchanged, with dynamic fields and partitions; searches find the same", async () => {
+  const more = (id: number) => ({
+    ...Object.fromEntries(TYPES.map(([name, , value]) => [name, value(id)])),
+    ...(id % 3 === 0 ? { beyond: { id } } : {}),
+  });
+  const fields = [PK, ...TYPES.map(([name, type]) => ({ name, description: `of ${name}`, ...type })), VECTOR];
+  const index = { index_type: "HNSW", metric_type: "L2", params: { M: 8, efConstruction: 64 } };
+  const o = { enable_dynamic_field: true, description: "all", consistency_level: "Session", shards_num: 2 };
+  await collection("types", fields, { o, index, rows: rows(0, 500, more) });
+  await client.createPartition({ collection_name: "types", partition_name: "p1" });
+  await insert("types", rows(500, 100, more), { partition_name: "p1" });
+  await client.createAlias({ collection_name: "types", alias: "kinds" });
+  await client.alterCollectionProperties({
+    collection_name: "types",
+    properties: { "collection.ttl.seconds": 8_640_000 },
+  });
+  await client.loadPartitions({ collection_name: "types", partition_names: ["p1"] });
+  await eventually("p1 can be read", 30_000, async () => (await rowsOf("types")).size === 600);
+  const before = { rows: await rowsOf("types"), near: await nearest("types", numbers(7)) };
+  const described = await description("types");
 
-/** Expects that rows were restored in the requested way, although another one would have worked, too. */
-function expectWay(way: string, steps: readonly string[]): void {
-  for (const step of steps.filter((s) => s.startsWith("restore ")))
-    expect([step, step.includes("by bulk import")]).toEqual([step, way === "by bulk import"]);
-  expect(log.filter((line) => line.includes("inserted instead"))).toEqual([]);
-  expect(readdirSync(milvus.importsDir)).toEqual([]);
-}
+  const manifest = await backup("types");
+  expect(manifest.data.collections[0]).toMatchObject({ rows: 600, replicas: 1, aliases: ["kinds"] });
+  // Milvus 2.3 doesn't delete the alias, which then points to nothing.
+  await client.dropCollection({ collection_name: "types" });
+  const { restored } = await restore(manifest);
+  expect(restored).toEqual([{ from: "default/types", to: "default/types", rows: 600 }]);
 
-test.each(WAYS)(
-  "restores all types of 2.3.5 unchanged %s, with dynamic fields and partitions; searches find the same",
-  async (way, imports) => {
-    const more = (id: number) => ({
-      ...Object.fromEntries(TYPES.map(([name, , value]) => [name, value(id)])),
-      ...(id % 3 === 0 ? { beyond: { id } } : {}),
-    });
-    const fields = [
-      PK,
-      ...TYPES.map(([name, type]) => ({ name, description: `of ${name}`, ...type })),
-      VECTOR,
-    ];
-    const index = { index_type: "HNSW", metric_type: "L2", params: { M: 8, efConstruction: 64 } };
-    const o = { enable_dynamic_field: true, description: "all", consistency_level: "Session", shards_num: 2 };
-    await collection("types", fields, { o, index, rows: rows(0, 500, more) });
-    await client.createPartition({ collection_name: "types", partition_name: "p1" });
-    await insert("types", rows(500, 100, more), { partition_name: "p1" });
-    await client.createAlias({ collection_name: "types", alias: "kinds" });
-    await client.alterCollectionProperties({
-      collection_name: "types",
-      properties: { "collection.ttl.seconds": 8_640_000 },
-    });
-    await client.loadPartitions({ collection_name: "types", partition_names: ["p1"] });
-    await eventually("p1 can be read", 30_000, async () => (await rowsOf("types")).size === 600);
-    const before = { rows: await rowsOf("types"), near: await nearest("types", numbers(7)) };
-    const described = await description("types");
-
-    const manifest = await backup("types");
-    expect(manifest.data.collections[0]).toMatchObject({ rows: 600, replicas: 1, aliases: ["kinds"] });
-    // Milvus 2.3 doesn't delete the alias, which then points to nothing.
-    await client.dropCollection({ collection_name: "types" });
-    const { restored, steps } = await restore(manifest, {}, imports());
-    expect(restored).toEqual([{ from: "default/types", to: "default/types", rows: 600 }]);
-    expectWay(way, steps);
-
-    expect(await rowsOf("types")).toEqual(before.rows);
-    expect((await rowsOf("types", { partition_names: ["p1"] })).size).toBe(100);
-    expect(await nearest("types", numbers(7))).toEqual(before.near);
-    expect(await description("types")).toEqual(described);
-    expect(await nearest("kinds", numbers(7))).toEqual(before.near);
-    await client.createCollection({ collection_name: "other", fields: [PK, VECTOR] } as never);
-    await client.alterAlias({ collection_name: "other", alias: "kinds" });
-    await restore(manifest, { dropExisting: true });
-    expect(log.join("\n")).toMatch(/give default\/types the alias kinds: .*it is left as it is/);
-    await expect(restore(manifest, { rename: { types: "kinds" } })).rejects.toThrow(
-      "default/kinds is an alias of another collection: drop the alias first",
-    );
-  },
-);
-
-test("inserts rows that Milvus can't import, and reports that", async () => {
-  await collection("plain", [PK, VECTOR], { rows: rows(0, 300) });
-  const before = await rowsOf("plain");
-  const nowhere: ImportPlace = { ...milvus.imports, pathOf: (path) => `/nowhere/${path}` };
-  await restore(await backup("plain"), { dropExisting: true }, nowhere);
-  expect(await rowsOf("plain")).toEqual(before);
-  expect(log.join("\n")).toMatch(
-    /import \/nowhere\/_restoring_plain-0\.parquet into .*the rows of default\/plain are inserted instead/,
+  expect(await rowsOf("types")).toEqual(before.rows);
+  expect((await rowsOf("types", { partition_names: ["p1"] })).size).toBe(100);
+  expect(await nearest("types", numbers(7))).toEqual(before.near);
+  expect(await description("types")).toEqual(described);
+  expect(await nearest("kinds", numbers(7))).toEqual(before.near);
+  await client.createCollection({ collection_name: "other", fields: [PK, VECTOR] } as never);
+  await client.alterAlias({ collection_name: "other", alias: "kinds" });
+  await restore(manifest, { dropExisting: true });
+  expect(log.join("\n")).toMatch(/give default\/types the alias kinds: .*it is left as it is/);
+  await expect(restore(manifest, { rename: { types: "kinds" } })).rejects.toThrow(
+    "default/kinds is an alias of another collection: drop the alias first",
   );
-  log.length = 0;
 });
 
 /** What a user sees of a collection, without ids that Milvus has generated. */
@@ -280,11 +244,8 @@ rare.each([
   const before = await rowsOf(name);
   const manifest = await backup(name);
   expect(before.size).toBe(300);
-  for (const [way, imports] of WAYS) {
-    const { steps } = await restore(manifest, { dropExisting: true }, imports());
-    expectWay(name === "binary" ? way : "by inserts", steps);
-    expect(await rowsOf(name)).toEqual(before);
-  }
+  await restore(manifest, { dropExisting: true });
+  expect(await rowsOf(name)).toEqual(before);
 });
 
 rare("reads each text key once, in any order and with any characters", async () => {
@@ -314,17 +275,14 @@ rare(
     await client.dropCollection({ collection_name: "goods", db_name: "shop" });
     await client.dropDatabase({ db_name: "shop" });
 
-    for (const [way, imports] of WAYS) {
-      const { warnings, steps } = await restore(manifest, { dropExisting: true }, imports());
-      expectWay(way, steps);
-      expect(warnings.join()).toMatch(/shop\/goods: its rows get new primary keys/);
-      type Good = { tenant: string; v: number[] };
-      const sorted = (all: Good[]) => all.map(({ tenant: of, v }) => `${of} ${v.join()}`).sort();
-      const after = [...(await rowsOf("goods", { db_name: "shop" })).values()] as Good[];
-      expect(sorted(after)).toEqual(sorted(data));
-      const { partition_names } = await client.showPartitions({ collection_name: "goods", db_name: "shop" });
-      expect(partition_names).toHaveLength(5);
-    }
+    const { warnings } = await restore(manifest, { dropExisting: true });
+    expect(warnings.join()).toMatch(/shop\/goods: its rows get new primary keys/);
+    type Good = { tenant: string; v: number[] };
+    const sorted = (all: Good[]) => all.map(({ tenant: of, v }) => `${of} ${v.join()}`).sort();
+    const after = [...(await rowsOf("goods", { db_name: "shop" })).values()] as Good[];
+    expect(sorted(after)).toEqual(sorted(data));
+    const { partition_names } = await client.showPartitions({ collection_name: "goods", db_name: "shop" });
+    expect(partition_names).toHaveLength(5);
   },
 );
 

@@ -12,6 +12,7 @@ import { verifyBackup } from "../../lib/daemon/jobs/types/backups/verify";
 import { openMilvus } from "../../lib/milvus/client";
 import type { ClusterSecrets } from "../../lib/cluster/secrets";
 import type { ClusterSpec } from "../../lib/cluster/spec";
+import { withInlineWorker } from "./inline-worker";
 
 export interface LeaderWork {
   readonly job: string;
@@ -52,11 +53,10 @@ async function* snapshot(): AsyncGenerator<Buffer> {
 /** The part of a job's context that backups use. */
 function contextOf(params: object): JobContext {
   const { job: jobId, spec, secrets, milvus } = work;
-  const backups = {
+  const backups = withInlineWorker({
     target: () => backupTarget(spec, secrets, { caPem: "" }),
-    imports: () => undefined,
-    milvus: () => ({ open: () => openMilvus(milvus.address, milvus.password) }),
-  };
+    milvus: () => ({ open: (limits) => openMilvus(milvus.address, milvus.password, limits) }),
+  });
   const context = {
     jobId,
     params,

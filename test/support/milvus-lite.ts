@@ -4,8 +4,9 @@ import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { MilvusClient } from "@zilliz/milvus2-sdk-node";
 import { run } from "../../lab/run";
-import { openMilvus } from "../../lib/milvus/client";
+import { openMilvus, type ClientLimits } from "../../lib/milvus/client";
 import { ROOT } from "../../tools/exec";
 import { eventually } from "./eventually";
 import { freePort } from "./free-port";
@@ -38,6 +39,10 @@ export class MilvusLite {
     return lite;
   }
 
+  open(limits?: ClientLimits): Promise<MilvusClient> {
+    return openMilvus(this.address, "", limits);
+  }
+
   async stop(): Promise<void> {
     const { process: child } = this;
     if (child.exitCode === null && child.signalCode === null) {
@@ -48,7 +53,7 @@ export class MilvusLite {
   }
 
   private async answers(): Promise<boolean> {
-    const client = await openMilvus(this.address, "");
+    const client = await this.open();
     await client.closeConnection();
     return true;
   }

@@ -1,12 +1,13 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { MilvusClient } from "@zilliz/milvus2-sdk-node";
+import type { ClientConfig, MilvusClient } from "@zilliz/milvus2-sdk-node";
 import { buildAll, imageOf } from "../../lab/build";
 import { recipe } from "../../lab/images/catalogue";
 import { docker, tryRun } from "../../lab/run";
-import { FolderTarget } from "../../lib/backups/folder";
-import type { ImportPlace, MilvusAccess } from "../../lib/backups/portable/context";
+import type { MilvusAccess } from "../../lib/backups/portable/context";
+import { connectMilvus, type ClientLimits } from "../../lib/milvus/client";
+import { createCa, issuePeerCert } from "../../lib/pki";
 import { eventually } from "./eventually";
 import { freePort } from "./free-port";
 
@@ -14,15 +15,16 @@ const MILVUS = recipe("milvus-2.3.5");
 export const PASSWORD = "Milvus";
 
 /** The roles have the ports of the image's own file. A queue, an etcd and a store are in the same process. */
-const CONFIG = `
+const config = (tlsMode: number): string => `
 rootCoord: { port: 53100 }
-proxy: { port: 19530, internalPort: 19529 }
+proxy: { port: 19530, internalPort: 19529, http: { enabled: ${tlsMode === 0} } }
 queryCoord: { port: 19531 }
 queryNode: { port: 21123 }
 dataCoord: { port: 13333 }
 dataNode: { port: 21124 }
 indexNode: { port: 21121 }
-common: { storageType: local, security: { authorizationEnabled: true } }
+common: { storageType: local, security: { authorizationEnabled: true, tlsMode: ${tlsMode} } }
+tls: { serverPemPath: /tls/tls.crt, serverKeyPath: /tls/tls.key, caPemPath: /tls/ca.crt }
 etcd: { use: { embed: true }, data: { dir: /var/lib/milvus/etcd }, config: { path: /milvus/configs/etcd.yaml } }
 localStorage: { path: /var/lib/milvus/data }
 rocksmq: { path: /var/lib/milvus/rocksmq }
@@ -37,22 +39,23 @@ export class StandaloneMilvus implements MilvusAccess {
     private readonly name: string,
     private readonly dir: string,
     readonly address: string,
+    readonly tls: ClientConfig["tls"],
   ) {}
 
-  static async start(): Promise<StandaloneMilvus> {
+  /** `tlsMode`: 1 is TLS, 2 is mutual TLS. */
+  static async start({ tlsMode = 0 } = {}): Promise<StandaloneMilvus> {
     await buildAll([MILVUS]);
     const dir = await mkdtemp(join(tmpdir(), "milvus-onprem-standalone-"));
-    const imports = join(dir, "imports");
-    await mkdir(imports);
-    await writeFile(join(dir, "milvus.yaml"), CONFIG);
+    const tls = tlsMode === 0 ? undefined : await writeCertificates(dir);
+    await writeFile(join(dir, "milvus.yaml"), config(tlsMode));
     await writeFile(join(dir, "etcd.yaml"), ETCD);
     const port = await freePort();
-    const milvus = new StandaloneMilvus(`standalone-milvus-${port}`, dir, `127.0.0.1:${port}`);
+    const milvus = new StandaloneMilvus(`standalone-milvus-${port}`, dir, `127.0.0.1:${port}`, tls);
     const mount = (file: string): string[] => ["-v", `${join(dir, file)}:/milvus/configs/${file}:ro`];
     await docker(
       ...["run", "-d", "--name", milvus.name, "-p", `${milvus.address}:19530`],
       ...["-e", "ETCD_USE_EMBED=true", "-e", "DEPLOY_MODE=STANDALONE", ...mount("milvus.yaml")],
-      ...["-v", `${imports}:${imports}:ro`],
+      ...["-v", `${dir}:/tls:ro`],
       ...[...mount("etcd.yaml"), imageOf(MILVUS), "milvus", "run", "standalone"],
     );
     try {
@@ -64,26 +67,11 @@ export class StandaloneMilvus implements MilvusAccess {
     return milvus;
   }
 
-  /** Its object store is a folder, and it can import files from anywhere in that. */
-  get imports(): ImportPlace {
-    const dir = this.importsDir;
-    return { target: new FolderTarget(dir), pathOf: (path) => join(dir, path), leastBytes: 0 };
-  }
-
-  get importsDir(): string {
-    return join(this.dir, "imports");
-  }
-
-  async open(): Promise<MilvusClient> {
-    const client = new MilvusClient({
-      address: this.address,
-      username: "root",
-      password: PASSWORD,
-      logLevel: "error",
-    });
-    client.connectPromise.catch(() => undefined);
-    await client.connectPromise;
-    return client;
+  open(limits?: ClientLimits): Promise<MilvusClient> {
+    return connectMilvus(
+      { address: this.address, username: "root", password: PASSWORD, tls: this.tls, timeout: 15_000 },
+      limits,
+    );
   }
 
   async stop(): Promise<void> {
@@ -99,4 +87,18 @@ export class StandaloneMilvus implements MilvusAccess {
       await client.closeConnection();
     }
   }
+}
+
+/** The server and its clients share one certificate. */
+async function writeCertificates(dir: string): Promise<ClientConfig["tls"]> {
+  const ca = await createCa("standalone");
+  const { certPem, keyPem } = await issuePeerCert(ca, { name: "milvus", address: "127.0.0.1" });
+  const write = (name: string, pem: string): Promise<string> =>
+    writeFile(join(dir, name), pem, { mode: 0o600 }).then(() => join(dir, name));
+  return {
+    rootCertPath: await write("ca.crt", ca.certPem),
+    certChainPath: await write("tls.crt", certPem),
+    privateKeyPath: await write("tls.key", keyPem),
+    serverName: "milvus",
+  };
 }

@@ -2,7 +2,7 @@ import { restoreCommand, restoreRightsCommand, SAYS } from "../../cluster/milvus
 import { mibText } from "../../plan/text";
 import { MILVUS_BACKUP_YAML } from "../../render/milvus-backup";
 import type { PhysicalBackup, PhysicalCollection } from "../manifest";
-import { MilvusCalls, withMilvus } from "../portable/calls";
+import { type MilvusCalls, withMilvus } from "../portable/calls";
 import {
   aliasWarnings,
   asText,
@@ -16,8 +16,6 @@ import {
 import { load } from "../portable/loading";
 import { drop, dropMarked, fullName, unfinished, type CollectionName } from "../portable/names";
 import { runMilvusBackup, unnameable, versionProblem, type PhysicalContext } from "./tool";
-
-const CLEAN_UP_MS = 30_000;
 
 interface PhysicalRestore extends RestoreOptions {
   readonly manifest: PhysicalBackup;
@@ -89,7 +87,7 @@ async function restoreCollection(r: Restoration, planned: Planned<PhysicalCollec
     await importFiles(r, entry, half);
   } catch (error) {
     // Also when the job is stopped: nobody else knows of this collection.
-    await drop(new MilvusCalls(calls.client, AbortSignal.timeout(CLEAN_UP_MS)), half).catch(() => undefined);
+    await drop(calls.uninterruptible(), half).catch(() => undefined);
     throw error;
   }
   await takePlace({ calls, log: ctx.log, dropExisting: o.dropExisting }, planned, half);

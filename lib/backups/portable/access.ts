@@ -1,5 +1,6 @@
 import type { AccessEntry } from "../manifest";
-import { MilvusRefusal, type MilvusCalls } from "./calls";
+import type { MilvusCalls } from "./calls";
+import { MilvusRefusal } from "./errors";
 import type { CollectionName } from "./names";
 
 /** Milvus creates them itself; their grants can still be changed. */
@@ -7,6 +8,10 @@ const BUILT_IN_ROLES = ["admin", "public"];
 /** All databases, or all objects of a kind. */
 const ANY = "*";
 
+/** Milvus lists these among the privilege groups, but they can't be created or changed (2.5, pkg/util/paramtable/rbac_param.go). */
+const BUILT_IN_GROUP = /^(Cluster|Database|Collection)(ReadOnly|ReadWrite|Admin)$/;
+
+type PrivilegeGroup = NonNullable<AccessEntry["privilegeGroups"]>[number];
 type RoleGrant = AccessEntry["roles"][number]["grants"][number];
 
 /** Whether the server has users at all: Milvus Lite hasn't. */
@@ -26,6 +31,7 @@ export async function describeAccess(
   const roles = await calls.ask<Roles>("list roles", "SelectRole", {});
   const names = roles.results.map(({ role }) => role.name).sort();
   return {
+    privilegeGroups: await listGroups(calls),
     users: users.results
       .map((u) => ({ name: u.user.name, roles: u.roles.map((r) => r.name).sort() }))
       .sort((a, b) => (a.name < b.name ? -1 : 1)),
@@ -33,6 +39,41 @@ export async function describeAccess(
       names.map(async (name) => ({ name, grants: await grantsOf(calls, name, databases) })),
     ),
   };
+}
+
+/** The custom privilege groups; undefined if this Milvus has no privilege groups. */
+async function listGroups(calls: MilvusCalls): Promise<PrivilegeGroup[] | undefined> {
+  type Reply = { privilege_groups: { group_name: string; privileges: { name: string }[] }[] };
+  const reply = await calls.askIfKnown<Reply>("list privilege groups", "ListPrivilegeGroups", {});
+  return reply?.privilege_groups
+    .filter(({ group_name }) => !BUILT_IN_GROUP.test(group_name))
+    .map(({ group_name, privileges }) => ({
+      name: group_name,
+      privileges: privileges.map(({ name }) => name).sort(),
+    }));
+}
+
+/** OperatePrivilege rejects groups, and would widen a global privilege from one collection to all. */
+function needsV2(
+  { object, objectName, privilege }: RoleGrant,
+  groups: readonly PrivilegeGroup[] = [],
+): boolean {
+  const isGroup = BUILT_IN_GROUP.test(privilege) || groups.some(({ name }) => name === privilege);
+  return isGroup || (object === "Global" && objectName !== ANY);
+}
+
+/** Grants that a restore into this Milvus leaves out. */
+export async function accessWarnings(
+  calls: MilvusCalls,
+  { roles, privilegeGroups }: AccessEntry,
+): Promise<string[]> {
+  const newer = roles.flatMap(({ name, grants }) =>
+    grants
+      .filter((grant) => needsV2(grant, privilegeGroups))
+      .map(({ privilege }) => `${privilege} to role ${name}`),
+  );
+  if (newer.length === 0 || (await listGroups(calls))) return [];
+  return [`this Milvus has no privilege groups, so these grants are left out: ${newer.join(", ")}`];
 }
 
 async function grantsOf(
@@ -70,9 +111,15 @@ export async function restoreAccess(
   access: AccessEntry,
   nameHere: (c: CollectionName) => CollectionName,
 ): Promise<void> {
+  const existing = await listGroups(calls);
+  const groups = [...(existing ?? []), ...(access.privilegeGroups ?? [])];
+  if (existing) for (const group of access.privilegeGroups ?? []) await restoreGroup(calls, group, existing);
   for (const { name, grants } of access.roles) {
     if (!BUILT_IN_ROLES.includes(name)) await createRole(calls, name);
-    for (const grant of grants) await give(calls, name, grant, nameHere);
+    for (const grant of grants) {
+      const v2 = needsV2(grant, groups);
+      if (existing || !v2) await give(calls, name, grant, nameHere, v2);
+    }
   }
   const { usernames } = await calls.ask<{ usernames: string[] }>("list users", "ListCredUsers", {});
   for (const user of access.users.filter(({ name }) => usernames.includes(name))) {
@@ -81,6 +128,21 @@ export async function restoreAccess(
       await calls.ask(`give role ${role_name} to user ${user.name}`, "OperateUserRole", request);
     }
   }
+}
+
+/** Adds to a group that exists, as a restore does for roles. */
+async function restoreGroup(
+  calls: MilvusCalls,
+  group: PrivilegeGroup,
+  existing: readonly PrivilegeGroup[],
+): Promise<void> {
+  const { name: group_name } = group;
+  const what = `create privilege group ${group_name}`;
+  if (!existing.some(({ name }) => name === group_name))
+    await calls.ask(what, "CreatePrivilegeGroup", { group_name });
+  const privileges = group.privileges.map((name) => ({ name }));
+  if (privileges.length > 0)
+    await calls.ask(what, "OperatePrivilegeGroup", { group_name, privileges, type: "AddPrivilegesToGroup" });
 }
 
 async function createRole(calls: MilvusCalls, role: string): Promise<void> {
@@ -96,16 +158,13 @@ async function give(
   role: string,
   { database, object, objectName, privilege }: RoleGrant,
   nameHere: (c: CollectionName) => CollectionName,
+  v2: boolean,
 ): Promise<void> {
   const of = { database, name: objectName };
-  const to = object === "Collection" && objectName !== ANY ? nameHere(of) : of;
-  const entity = {
-    role: { name: role },
-    object: { name: object },
-    object_name: to.name,
-    db_name: to.database,
-    grantor: { privilege: { name: privilege } },
-  };
+  const to = object !== "User" && objectName !== ANY ? nameHere(of) : of;
+  const grant = { role: { name: role }, db_name: to.database, grantor: { privilege: { name: privilege } } };
   const what = `grant ${privilege} on ${object} ${to.name} to role ${role}`;
-  await calls.ask(what, "OperatePrivilege", { entity, type: "Grant" });
+  const entity = { ...grant, object: { name: object }, object_name: to.name };
+  if (v2) await calls.ask(what, "OperatePrivilegeV2", { ...grant, collection_name: to.name, type: "Grant" });
+  else await calls.ask(what, "OperatePrivilege", { entity, type: "Grant" });
 }

@@ -1,35 +1,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify, type MilvusClient } from "@zilliz/milvus2-sdk-node";
+import type { MilvusClient } from "@zilliz/milvus2-sdk-node";
+import type { ClientLimits } from "../../milvus/client";
 import { messageOf } from "../../util/wait";
 import type { Moment } from "../manifest";
 import type { EngineContext } from "./context";
+import { isTransient, MilvusRefusal, UnknownCall } from "./errors";
+import { lineOf } from "./release";
+import { rpc } from "./rpc";
 
 const CALL_MS = 60_000;
 /** Twice what a failover of Milvus' coordinators takes with all of its retries. */
-const PATIENCE_MS = 120_000;
+const RETRY_BUDGET_MS = 120_000;
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 5_000;
 /** The lowest bits of Milvus' timestamps count within a millisecond (pkg/util/tsoutil of Milvus). */
 const LOGICAL_BITS = 18n;
-/** gRPC status UNIMPLEMENTED: an older Milvus doesn't have the call. */
-const UNIMPLEMENTED = 12;
-
-/** Milvus has answered with an error. */
-export class MilvusRefusal extends Error {
-  constructor(
-    message: string,
-    readonly code: string,
-  ) {
-    super(message);
-    this.name = "MilvusRefusal";
-  }
-}
-
-/** An older Milvus, or Milvus Lite, doesn't have the call. */
-class UnknownCall extends Error {}
+const CLEAN_UP_MS = 60_000;
 
 interface Status {
   readonly error_code?: string;
+  readonly code?: number;
   readonly reason?: string;
 }
 
@@ -37,8 +27,9 @@ interface Status {
 export async function withMilvus<T>(
   { milvus, signal }: Pick<EngineContext, "milvus" | "signal">,
   work: (calls: MilvusCalls) => Promise<T>,
+  limits?: ClientLimits,
 ): Promise<T> {
-  const client = await milvus.open();
+  const client = await milvus.open(limits);
   try {
     return await work(new MilvusCalls(client, signal));
   } finally {
@@ -56,6 +47,11 @@ export class MilvusCalls {
     readonly signal: AbortSignal,
   ) {}
 
+  /** For calls that must also run after the job was cancelled. */
+  uninterruptible(): MilvusCalls {
+    return new MilvusCalls(this.client, AbortSignal.timeout(CLEAN_UP_MS));
+  }
+
   /** `what` begins the error's text: "describe default/books". Throws MilvusRefusal, or gRPC's error. */
   async ask<T extends object>(
     what: string,
@@ -64,37 +60,35 @@ export class MilvusCalls {
     timeoutMs = CALL_MS,
   ): Promise<T> {
     this.signal.throwIfAborted();
-    const reply = await promisify(this.client.channelPool, method, request, timeoutMs).catch(
-      (error: unknown) => {
-        const { code } = error as { code?: unknown };
-        throw Object.assign(new Error(`${what}: ${messageOf(error)}`), { code });
-      },
-    );
+    const reply = await rpc(this.client, method, request, timeoutMs).catch((error: unknown) => {
+      const { code } = error as { code?: unknown };
+      throw Object.assign(new Error(`${what}: ${messageOf(error)}`), { code });
+    });
     // Every answer of Milvus has a status. The SDK returns an empty one if the server doesn't know the call.
-    if (Object.keys(reply as object).length === 0)
-      throw new UnknownCall(`${what}: this server has no ${method}`);
+    if (Object.keys(reply).length === 0) throw new UnknownCall(`${what}: this server has no ${method}`);
     const status: Status = (reply as { status?: Status }).status ?? (reply as Status);
-    if (status.error_code === "Success" || status.error_code === undefined) return reply as T;
-    throw new MilvusRefusal(`${what}: ${status.reason || status.error_code}`, status.error_code);
+    // Milvus Lite sets only the number for unexpected errors.
+    const { error_code = "Success", code = 0, reason } = status;
+    if (error_code === "Success" && code === 0) return reply as T;
+    throw new MilvusRefusal(`${what}: ${reason || error_code}`, error_code, code);
   }
 
   /** Returns undefined if this Milvus doesn't have the call. */
   async askIfKnown<T extends object>(what: string, method: string, request: object): Promise<T | undefined> {
     return this.ask<T>(what, method, request).catch((error: unknown) => {
-      if (error instanceof UnknownCall || (error as { code?: unknown }).code === UNIMPLEMENTED)
-        return undefined;
+      if (error instanceof UnknownCall) return undefined;
       throw error;
     });
   }
 
-  /** Repeats a call, with pauses, while `isTemporary` says that the error may pass. */
-  async patiently<T>(call: () => Promise<T>, isTemporary: (error: unknown) => boolean): Promise<T> {
-    const end = performance.now() + PATIENCE_MS;
+  /** Retries a call with exponential backoff. */
+  async retry<T>(call: () => Promise<T>, shouldRetry = isTransient): Promise<T> {
+    const end = performance.now() + RETRY_BUDGET_MS;
     for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(pause * 2, LONGEST_PAUSE_MS)) {
       try {
         return await call();
       } catch (error) {
-        if (this.signal.aborted || !isTemporary(error) || performance.now() + pause > end) throw error;
+        if (this.signal.aborted || !shouldRetry(error) || performance.now() + pause > end) throw error;
       }
       await sleep(pause, undefined, { signal: this.signal });
     }
@@ -108,8 +102,13 @@ export class MilvusCalls {
     return { tso: String(tso), at: new Date(Number(tso >> LOGICAL_BITS)).toISOString() };
   }
 
+  /** Throws if Milvus is too old. */
   async version(): Promise<string> {
-    return (await this.ask<{ version: string }>("ask Milvus for its version", "GetVersion", {})).version;
+    const reply = await this.askIfKnown<{ version: string }>("get the Milvus version", "GetVersion", {});
+    if (reply && lineOf(reply.version) >= 203) return reply.version;
+    throw new Error(
+      `Milvus ${reply?.version ?? "before 2.2"} is not supported: it can't count rows, so a copy can't be checked. Upgrade it to 2.3 or newer first`,
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 import type { PortableBackup } from "../manifest";
-import { MilvusRefusal, type MilvusCalls } from "./calls";
+import type { MilvusCalls } from "./calls";
+import { MilvusRefusal } from "./errors";
 import {
   choose,
   drop,
@@ -48,6 +49,8 @@ export interface RestoredCollection {
   /** Full name here. */
   readonly to: string;
   readonly rows: number;
+  /** Milvus has generated new primary keys. */
+  readonly newKeys?: true;
 }
 
 export interface RestoreReport {
@@ -150,30 +153,39 @@ export function aliasWarnings(collections: readonly Planned<Aliased>[]): string[
   );
 }
 
-/** Gives a restored collection its name, and drops the one that had it. Milvus has no call that does both at once. */
+/** Gives a restored collection the name and aliases of the one that it replaces, and drops that one. Milvus has no call that does both at once. */
 export async function takePlace(
-  { calls, log, dropExisting }: { calls: MilvusCalls; log: (text: string) => void; dropExisting: boolean },
+  {
+    calls: cancellable,
+    log,
+    dropExisting,
+  }: { calls: MilvusCalls; log: (text: string) => void; dropExisting: boolean },
   planned: Planned<Aliased>,
   half: CollectionName,
 ): Promise<void> {
   const { entry, to } = planned;
-  const { collections } = await listCollections(calls);
+  const { collections } = await listCollections(cancellable);
+  cancellable.signal.throwIfAborted();
+  // Stopping halfway would leave neither collection under the name.
+  const calls = cancellable.uninterruptible();
+  const aliases = new Set(keepsName(planned) ? entry.aliases : []);
   if (collections.some((c) => fullName(c) === fullName(to))) {
     if (!dropExisting) throw new Error(`${fullName(to)} was created during the restore: it is left as it is`);
-    await dropAliases(calls, to);
+    for (const alias of await dropAliases(calls, to)) aliases.add(alias);
     await drop(calls, to);
   }
   const names = { db_name: half.database, oldName: half.name, newName: to.name, newDBName: to.database };
   await calls.ask(`name ${fullName(to)}`, "RenameCollection", names);
-  if (keepsName(planned)) for (const alias of entry.aliases) await giveAlias(calls, to, alias, log);
+  for (const alias of aliases) await giveAlias(calls, to, alias, log);
 }
 
 /** Milvus 2.3 keeps the aliases of a collection that it drops; they then lead nowhere. */
-async function dropAliases(calls: MilvusCalls, c: CollectionName): Promise<void> {
+async function dropAliases(calls: MilvusCalls, c: CollectionName): Promise<string[]> {
   const what = `describe ${fullName(c)}`;
   const { aliases } = await calls.ask<{ aliases: string[] }>(what, "DescribeCollection", where(c));
   for (const alias of aliases)
     await calls.ask(`drop alias ${alias}`, "DropAlias", { db_name: c.database, alias });
+  return aliases;
 }
 
 /** Takes over an alias that leads nowhere. One of another collection stays there. */

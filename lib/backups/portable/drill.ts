@@ -1,18 +1,22 @@
 import type { CollectionEntry, PortableBackup } from "../manifest";
-import { MilvusCalls, withMilvus } from "./calls";
-import { Comparison, isSearchable, type Compared } from "./compare";
+import type { MilvusCalls } from "./calls";
 import type { EngineContext } from "./context";
 import type { PortableRestore } from "./destinations";
+import { load } from "./loading";
 import { collectionsOf, DRILL_DATABASE, drop, fullName, listDatabases } from "./names";
+import { sourceOf, withConnections } from "./query";
 import { restoreData } from "./restore";
+import { Samples } from "./sample";
+import { unindexed } from "./temporary-index";
+import { fieldsToLoad } from "./temporary-load";
 
-export interface DrillReport extends Compared {
+export interface DrillReport extends Pick<Samples, "compared" | "searches" | "findings"> {
   readonly collections: number;
+  /** Rows that were restored and counted. */
+  readonly rows: number;
 }
 
-const CLEAN_UP_MS = 60_000;
-
-interface Drill {
+export interface Drill {
   readonly manifest: PortableBackup;
   /** The backup's folder in the target. */
   readonly prefix: string;
@@ -28,8 +32,9 @@ export function drillData(ctx: EngineContext, drill: Drill): Promise<DrillReport
   const { manifest, prefix } = drill;
   const all = manifest.data.collections;
   const database = `${DRILL_DATABASE}_${drill.mark}`;
-  return withMilvus(ctx, async (calls) => {
-    const comparison = new Comparison(ctx, calls, prefix);
+  return withConnections(ctx, async (connections) => {
+    const { calls } = connections;
+    const samples = new Samples(ctx, prefix);
     // Only one drill runs at a time, so former leaders have left these.
     for (const name of await listDatabases(calls))
       if (name.startsWith(DRILL_DATABASE)) await clear(calls, name);
@@ -39,31 +44,33 @@ export function drillData(ctx: EngineContext, drill: Drill): Promise<DrillReport
         await clear(calls, database);
         const progress: EngineContext["progress"] = (part, detail) =>
           ctx.progress((i + part) / all.length, detail);
-        await restoreData({ ...ctx, progress }, scratch(drill, entry, database));
-        await comparison.add(entry, { database, name: entry.name });
+        const { restored } = await restoreData({ ...ctx, progress }, scratch(drill, entry, database));
+        // Milvus only loads a collection with an index on every vector field.
+        if (unindexed(entry).length > 0) continue;
+        const copy = { ...entry, database };
+        await load(calls, copy, 1, { load_fields: fieldsToLoad(entry) });
+        await samples.add(entry, sourceOf(connections, copy, (await calls.now()).tso), restored[0]!.newKeys);
       }
-      return { collections: all.length, ...comparison.found };
+      const { compared, searches, findings } = samples;
+      const rows = all.reduce((sum, c) => sum + c.rows, 0);
+      return { collections: all.length, rows, compared, searches, findings };
     } finally {
-      const last = new MilvusCalls(calls.client, AbortSignal.timeout(CLEAN_UP_MS));
-      await clear(last, database).catch((error: Error) =>
+      await clear(calls.uninterruptible(), database).catch((error: Error) =>
         ctx.log(`${error.message}: the next drill removes what is left`),
       );
     }
   });
 }
 
-/** Restores one collection, and loads it if it can be searched. */
+/** Restores one collection. */
 function scratch(drill: Drill, entry: CollectionEntry, database: string): PortableRestore {
-  const { manifest } = drill;
-  const once = { ...entry, replicas: isSearchable(entry) ? 1 : 0 };
   const name = fullName(entry);
   return {
     ...drill,
-    manifest: { ...manifest, data: { ...manifest.data, collections: [once] } },
     collections: [name],
     rename: { [name]: fullName({ database, name: entry.name }) },
     dropExisting: false,
-    load: true,
+    load: false,
     dryRun: false,
     done: [],
     onCollection: async () => undefined,

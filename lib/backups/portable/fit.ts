@@ -1,15 +1,15 @@
 import type { CollectionEntry, FieldEntry } from "../manifest";
 import { fullName } from "./names";
+import { type Line, lineOf } from "./release";
 import { isVector } from "./types";
-
-/** A release line of Milvus as a number that can be compared: 2.3 is 203. */
-type Line = number;
 
 /** The first line that has a type (release notes of Milvus 2.4.0, 2.5.0 and 2.6.0). Milvus 2.3 has all others. */
 const TYPES: Readonly<Record<string, Line>> = {
   BFloat16Vector: 204,
   SparseFloatVector: 204,
   Int8Vector: 206,
+  Geometry: 206,
+  Timestamptz: 206,
 };
 /** The same for indexes. */
 const INDEXES: Readonly<Record<string, Line>> = {
@@ -41,6 +41,7 @@ export function fitOf(c: CollectionEntry, version: string): Fit {
   const needs = [
     ...c.fields.flatMap(needsOf),
     ...c.functions.map(({ name }): Need => [`function ${name}`, 205]),
+    ...(c.structs ?? []).map(({ name }): Need => [`array of structs ${name}`, 206]),
   ];
   if (c.fields.filter(({ type }) => isVector(type)).length > 1)
     needs.push(["more than one vector field", 204]);
@@ -51,8 +52,6 @@ export function fitOf(c: CollectionEntry, version: string): Fit {
       const problem = lacks(`the index ${index_type} on ${field}`, INDEXES[index_type]!);
       return `${problem}: the field gets no index`;
     });
-  if (c.fields.some(({ autoId }) => autoId))
-    warnings.push(`${fullName(c)}: its rows get new primary keys, because Milvus generates them itself`);
   return { refusals, warnings };
 }
 
@@ -71,10 +70,4 @@ function needsOf(f: FieldEntry): Need[] {
 /** Whether this version has an index type. */
 export function knowsIndex(type: string | undefined, version: string): boolean {
   return lineOf(version) >= (INDEXES[type ?? ""] ?? 0);
-}
-
-/** A version that can't be read counts as a new one: Milvus itself then refuses what it doesn't support. */
-export function lineOf(version: string): Line {
-  const match = /^v?(\d+)\.(\d+)/.exec(version);
-  return match ? Number(match[1]) * 100 + Number(match[2]) : Infinity;
 }

@@ -88,6 +88,12 @@ export async function exists(calls: MilvusCalls, c: CollectionName): Promise<boo
   return (await calls.ask<{ value: boolean }>(`look for ${fullName(c)}`, "HasCollection", where(c))).value;
 }
 
+/** Changes if a collection is dropped and created again. */
+export async function collectionId(calls: MilvusCalls, c: CollectionName): Promise<string> {
+  type Reply = { collectionID: string };
+  return (await calls.ask<Reply>(`describe ${fullName(c)}`, "DescribeCollection", where(c))).collectionID;
+}
+
 /** Does nothing if the collection doesn't exist. */
 export async function drop(calls: MilvusCalls, c: CollectionName): Promise<void> {
   await calls.ask(`drop ${fullName(c)}`, "DropCollection", where(c));

@@ -1,12 +1,10 @@
 import type { SchemaElement } from "hyparquet" with { "resolution-mode": "import" };
 import type { FieldEntry } from "../manifest";
-import { ARRAY, scalarOf, SPARSE, vectorBytes, VECTORS, type Value } from "./types";
+import type { Page } from "./page";
+import { ARRAY, scalarOf, SPARSE, VECTOR_ARRAY, vectorBytes, VECTORS, type Value } from "./types";
 
-/** Some rows, by column. The columns are in the order of the fields. */
-export interface Page {
-  readonly rows: number;
-  readonly columns: readonly (readonly Value[])[];
-}
+/** By default, a decoder drops a leading U+FEFF. */
+const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** Writes a Parquet file, with one row group for each page. Reads the next page only when somebody has taken the bytes of the last one. */
 export async function* writeParquet(
@@ -54,6 +52,7 @@ export async function* readParquet(fields: readonly FieldEntry[], file: Uint8Arr
       rowStart,
       rowEnd: rowStart + rows,
       utf8: false,
+      parsers: { stringFromBytes: (text) => text && utf8.decode(text) },
       onChunk: ({ columnName, columnData }) => {
         const column = columns.get(columnName)!;
         for (const value of columnData as ArrayLike<Value> & Iterable<Value>) column.push(value ?? null);
@@ -89,7 +88,7 @@ function elements(field: FieldEntry): SchemaElement[] {
       { name: "element", repetition_type: "REQUIRED", ...scalarOf(elementType!).file },
     ];
   }
-  if (type === SPARSE) return [{ name, repetition_type, type: "BYTE_ARRAY" }];
+  if (type === SPARSE || type === VECTOR_ARRAY) return [{ name, repetition_type, type: "BYTE_ARRAY" }];
   if (type in VECTORS) {
     return [{ name, repetition_type, type: "FIXED_LEN_BYTE_ARRAY", type_length: vectorBytes(field) }];
   }

@@ -1,9 +1,10 @@
 import { until } from "../../util/wait";
 import type { CollectionEntry, DataManifest } from "../manifest";
-import { knowsAccess, restoreAccess } from "./access";
-import { bytesIn, whyInserted } from "./bulk-import";
-import { MilvusCalls, MilvusRefusal, pairsOf, withMilvus } from "./calls";
-import type { EngineContext, ImportPlace } from "./context";
+import { warningsOf } from "../warnings";
+import { accessWarnings, knowsAccess, restoreAccess } from "./access";
+import { type MilvusCalls, pairsOf, withMilvus } from "./calls";
+import type { EngineContext } from "./context";
+import { createIndexes } from "./create";
 import {
   aliasWarnings,
   asText,
@@ -15,15 +16,15 @@ import {
   type RestoreOptions,
   type RestoreReport,
 } from "./destinations";
+import { MilvusRefusal } from "./errors";
 import { fill, type Restoration } from "./fill";
 import { fitOf } from "./fit";
 import { load } from "./loading";
 import { drop, dropMarked, fullName, storedRows, unfinished, type CollectionName } from "./names";
-import { createIndexes } from "./schema";
+import { keepsAutoIds } from "./release";
 
 /** Milvus seals what was written, which takes as long as its object store needs. */
 const FLUSH_MS = 600_000;
-const CLEAN_UP_MS = 30_000;
 
 type PlannedCollection = Planned<CollectionEntry>;
 
@@ -43,7 +44,7 @@ interface RestorePlan {
 export function restoreData(ctx: EngineContext, o: PortableRestore): Promise<RestoreReport> {
   return withMilvus(ctx, async (calls) => {
     const version = await calls.version();
-    const plan = await planRestore(calls, o, version, ctx.imports);
+    const plan = await planRestore(calls, o, version);
     if (o.dryRun) return { ...plan.report, restored: [] };
     if (plan.report.refusals.length > 0) throw new Error(plan.report.refusals.join("; "));
     return restore({ ctx, calls, o, version }, plan);
@@ -66,21 +67,27 @@ async function restore(
       calls,
       collections.map(({ to }) => to.database),
     );
+  const warnings = new Set(report.warnings);
   const restored: RestoredCollection[] = [];
   for (const [i, planned] of collections.entries()) {
     const { entry, to } = planned;
-    const done = { from: fullName(entry), to: fullName(to), rows: entry.rows };
+    let done: RestoredCollection = { from: fullName(entry), to: fullName(to), rows: entry.rows };
     if (!o.done.includes(done.from)) {
-      await restoreCollection(r, planned, (part) =>
+      const { newKeys } = await restoreCollection(r, planned, (part) =>
         ctx.progress((i + part) / collections.length, `${done.to}: ${Math.round(part * 100)} %`),
       );
+      if (newKeys) {
+        done = { ...done, newKeys };
+        warnings.add(newKeysWarning(entry));
+      }
+      warnings.delete(newKeysWarning(entry, false));
       await o.onCollection(done);
     }
     restored.push(done);
   }
   if (access) await restoreAccess(calls, o.manifest.data.access!, (c) => nameHere(collections, c));
-  for (const warning of report.warnings) ctx.log(warning);
-  return { ...report, restored };
+  for (const warning of warnings) ctx.log(warning);
+  return { ...report, warnings: [...warnings], restored };
 }
 
 function nameHere(collections: readonly PlannedCollection[], c: CollectionName): CollectionName {
@@ -91,25 +98,26 @@ async function restoreCollection(
   r: Restoration,
   planned: PlannedCollection,
   tell: (part: number) => void,
-): Promise<void> {
+): Promise<{ newKeys: boolean }> {
   const { calls, ctx, o } = r;
   const { entry, to } = planned;
   const half = unfinished(to, o.mark);
   // Left by a run without a mark.
   await drop(calls, unfinished(to));
-  let way = "";
+  let newKeys: boolean;
   try {
-    way = await fill(r, entry, half, tell);
+    ({ newKeys } = await fill(r, entry, half, tell));
     await sealed(calls, entry, half);
     await createIndexes(calls, entry, half, r.version);
   } catch (error) {
     // Also when the job is stopped: nobody else knows of this collection.
-    await drop(new MilvusCalls(calls.client, AbortSignal.timeout(CLEAN_UP_MS)), half).catch(() => undefined);
+    await drop(calls.uninterruptible(), half).catch(() => undefined);
     throw error;
   }
   await takePlace({ calls, log: ctx.log, dropExisting: o.dropExisting }, planned, half);
   if (o.load && entry.replicas > 0) await loadAsBefore(r, planned);
-  ctx.log(`${fullName(to)}: ${entry.rows} rows restored, ${way}`);
+  ctx.log(`${fullName(to)}: ${entry.rows} rows restored`);
+  return { newKeys };
 }
 
 /** Waits until Milvus has sealed all rows. */
@@ -141,7 +149,6 @@ export async function planRestore(
   calls: MilvusCalls,
   o: PortableRestore,
   version: string,
-  imports: ImportPlace | undefined,
 ): Promise<RestorePlan> {
   const { data } = o.manifest;
   const backup = { databases: data.databases.map(({ name }) => name), collections: data.collections };
@@ -157,13 +164,19 @@ export async function planRestore(
   const steps = [
     ...databases.map(({ name }) => `create database ${name}`),
     ...found.kept,
-    ...collections.map((c) => stepOf(c, here.has(fullName(c.to)), o, wayOf(c.entry, version, imports))),
+    ...collections.map((c) => stepOf(c, here.has(fullName(c.to)), o)),
     ...(access ? [`create roles and their grants: ${roles}`] : []),
   ];
+  const entries = collections.map(({ entry }) => entry);
+  const keeps = keepsAutoIds(data.server, version);
+  const renumbered =
+    keeps === "yes" ? [] : entries.filter(({ fields }) => fields.some(({ autoId }) => autoId));
   const warnings = [
+    ...warningsOf({ ...data, collections: entries }),
     ...fits.flatMap((fit) => fit.warnings),
+    ...renumbered.map((entry) => newKeysWarning(entry, keeps === "no")),
     ...aliasWarnings(collections),
-    ...(access ? userWarnings(data) : []),
+    ...(access ? [...userWarnings(data), ...(await accessWarnings(calls, data.access!))] : []),
     ...(wantsAccess && !access ? [NO_ACCESS] : []),
   ];
   const refusals = [...fits.flatMap((fit) => fit.refusals), ...found.refusals];
@@ -172,27 +185,19 @@ export async function planRestore(
 
 const NO_ACCESS = "this server has no users and roles: those of the backup are left out";
 
-function stepOf(
-  planned: PlannedCollection,
-  exists: boolean,
-  o: RestoreOptions,
-  way: readonly string[],
-): string {
+function stepOf(planned: PlannedCollection, exists: boolean, o: RestoreOptions): string {
   const { entry } = planned;
   const how = [
-    `${entry.rows} rows (${(bytesIn(entry.files) / 2 ** 20).toFixed(1)} MiB)`,
-    ...way,
+    `${entry.rows} rows (${(entry.files.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20).toFixed(1)} MiB)`,
     ...(exists && o.dropExisting ? ["replacing the one that exists"] : []),
     ...(o.load && entry.replicas > 0 ? ["then loaded"] : []),
   ];
   return `restore ${fullName(entry)}${asText(planned)}: ${how.join(", ")}`;
 }
 
-/** How the rows get there, if there is a choice. */
-function wayOf(entry: CollectionEntry, version: string, imports: ImportPlace | undefined): string[] {
-  if (!imports) return [];
-  const why = whyInserted(entry, version, imports);
-  return [why === undefined ? "by bulk import" : `by inserts, because ${why}`];
+function newKeysWarning(entry: CollectionEntry, certain = true): string {
+  const why = "keeping generated keys needs allow_insert_auto_id (Milvus 2.6.3 or a late 2.5)";
+  return `${fullName(entry)}: its rows ${certain ? "get" : "may get"} new primary keys: ${why}`;
 }
 
 function userWarnings({ access }: DataManifest): string[] {

@@ -1,15 +1,18 @@
-import { DataType, type FieldType, type FunctionObject } from "@zilliz/milvus2-sdk-node";
-import { messageOf } from "../../util/wait";
 import type { CollectionEntry, FieldEntry, FunctionEntry, IndexEntry } from "../manifest";
-import { MilvusRefusal, pairsOf, paramsOf, type MilvusCalls } from "./calls";
-import { knowsIndex } from "./fit";
+import { paramsOf, type MilvusCalls } from "./calls";
+import { MilvusRefusal } from "./errors";
 import { fullName, where, type CollectionName } from "./names";
-import { isCarried, SCALARS } from "./types";
-
-const CREATE_MS = 60_000;
+import { structColumn } from "./structs";
+import { ARRAY, isCarried, VECTOR_ARRAY } from "./types";
 
 /** A collection without its rows. */
-export type Described = Omit<CollectionEntry, "read" | "rows" | "files" | "replicas">;
+export type Described = Omit<
+  CollectionEntry,
+  "read" | "rows" | "sourceRows" | "unreadableKeys" | "files" | "replicas"
+>;
+
+/** `Status.code`. Milvus Lite has another `error_code` for it. */
+const INDEX_NOT_FOUND = 700;
 
 type Pairs = { key: string; value: string }[];
 
@@ -43,7 +46,9 @@ interface WireCollection {
     readonly enable_dynamic_field: boolean;
     readonly fields: WireField[];
     readonly functions?: WireFunction[];
-    readonly struct_array_fields?: { readonly name: string }[];
+    readonly struct_array_fields?: (Pick<WireField, "name" | "description" | "type_params"> & {
+      fields: WireField[];
+    })[];
   };
   readonly shards_num: number;
   readonly consistency_level: string;
@@ -60,6 +65,11 @@ export async function describe(calls: MilvusCalls, c: CollectionName): Promise<D
   const what = `list the partitions of ${full}`;
   const { partition_names } = await calls.ask<Partitions>(what, "ShowPartitions", where(c));
   const { schema } = found;
+  const structs = (schema.struct_array_fields ?? []).map((s) => ({
+    name: s.name,
+    description: s.description,
+    params: paramsOf(s.type_params),
+  }));
   return {
     database,
     name,
@@ -68,6 +78,7 @@ export async function describe(calls: MilvusCalls, c: CollectionName): Promise<D
     consistencyLevel: found.consistency_level,
     dynamicFields: schema.enable_dynamic_field,
     fields: fieldsOf(full, schema),
+    ...(structs.length > 0 ? { structs } : {}),
     functions: (schema.functions ?? []).map(functionOf),
     indexes: await indexesOf(calls, c),
     partitions: partition_names,
@@ -87,32 +98,37 @@ async function indexesOf(calls: MilvusCalls, c: CollectionName): Promise<IndexEn
       params: paramsOf(i.params),
     }));
   } catch (error) {
-    if (error instanceof MilvusRefusal && error.code === "IndexNotExist") return [];
+    if (
+      error instanceof MilvusRefusal &&
+      (error.code === "IndexNotExist" || error.number === INDEX_NOT_FOUND)
+    )
+      return [];
     throw error;
   }
 }
 
 function fieldsOf(full: string, schema: WireCollection["schema"]): FieldEntry[] {
-  const fields = schema.fields.map((f) => fieldOf(full, f));
-  const unfit = fields.filter((f) => !f.computed && !isCarried(f));
-  const refused = [
-    ...unfit.map((f) => `${f.name} (${f.elementType ?? f.type})`),
-    ...(schema.struct_array_fields ?? []).map(({ name }) => `${name} (array of structs)`),
-  ];
+  const members = (schema.struct_array_fields ?? []).flatMap(({ name: struct, fields }) =>
+    fields.map((f) => ({ ...fieldOf(f), name: structColumn(struct, f.name), struct })),
+  );
+  const fields = [...schema.fields.map(fieldOf), ...members];
+  const refused = fields
+    .filter((f) => !f.computed && !isCarried(f))
+    .map((f) => `${f.name} (${f.elementType ?? f.type})`);
   if (refused.length === 0) return fields;
   throw new Error(
     `the portable engine can't back up these fields of ${full}: ${refused.join(", ")}. Leave the collection out`,
   );
 }
 
-function fieldOf(full: string, f: WireField): FieldEntry {
-  const preset = defaultOf(full, f);
+function fieldOf(f: WireField): FieldEntry {
+  const preset = defaultOf(f);
   return {
     name: f.name,
     description: f.description,
     type: f.data_type,
     params: paramsOf(f.type_params),
-    ...(f.data_type === "Array" ? { elementType: f.element_type } : {}),
+    ...([ARRAY, VECTOR_ARRAY].includes(f.data_type) ? { elementType: f.element_type } : {}),
     primaryKey: f.is_primary_key,
     autoId: f.autoID,
     partitionKey: f.is_partition_key,
@@ -123,14 +139,19 @@ function fieldOf(full: string, f: WireField): FieldEntry {
   };
 }
 
-function defaultOf(full: string, { name, data_type, default_value }: WireField): FieldEntry["default"] {
-  if (!default_value) return undefined;
-  // Milvus names a default's type as it does for values: "long_data".
-  const value = default_value[SCALARS[data_type]?.wire ?? ""];
-  if (["string", "number", "boolean"].includes(typeof value)) return value as FieldEntry["default"];
-  throw new Error(
-    `the portable engine can't back up the default of ${name} (${data_type}) in ${full}. Leave the collection out`,
-  );
+function defaultOf({ data_type, default_value }: WireField): FieldEntry["default"] {
+  // `data` names the member of the oneof that is set.
+  const member = default_value?.data as string | undefined;
+  if (member === undefined) return undefined;
+  const value = default_value![member];
+  if (data_type === "Timestamptz" && member !== "string_data") return isoTime(BigInt(value as string));
+  return member === "bytes_data" ? String(value) : (value as FieldEntry["default"]);
+}
+
+function isoTime(microseconds: bigint): string {
+  const rest = ((microseconds % 1000n) + 1000n) % 1000n;
+  const date = new Date(Number((microseconds - rest) / 1000n));
+  return date.toISOString().replace("Z", `${String(rest).padStart(3, "0")}Z`);
 }
 
 function functionOf(f: WireFunction): FunctionEntry {
@@ -141,84 +162,5 @@ function functionOf(f: WireFunction): FunctionEntry {
     inputs: f.input_field_names,
     outputs: f.output_field_names,
     params: paramsOf(f.params),
-  };
-}
-
-/** Creates an empty collection like one of a backup, with its partitions, under another name. */
-export async function createLike(calls: MilvusCalls, c: CollectionEntry, as: CollectionName): Promise<void> {
-  const keyed = c.fields.some(({ partitionKey }) => partitionKey);
-  const request = {
-    ...where(as),
-    description: c.description,
-    fields: c.fields.map(fieldType),
-    ...(c.functions.length > 0 ? { functions: c.functions.map(functionType) } : {}),
-    enable_dynamic_field: c.dynamicFields,
-    shards_num: c.shards,
-    timeout: CREATE_MS,
-    consistency_level: c.consistencyLevel,
-    ...(keyed ? { num_partitions: c.partitions.length } : {}),
-  };
-  // The SDK throws what Milvus refuses, wrapped in its own words.
-  const status = await calls.client.createCollection(request).catch((error: unknown) => ({
-    error_code: "",
-    reason: (error as { reason?: string }).reason ?? messageOf(error),
-  }));
-  if (status.error_code !== "Success") throw new Error(`create ${fullName(as)}: ${status.reason}`);
-  if (Object.keys(c.properties).length > 0) {
-    const properties = pairsOf(c.properties);
-    await calls.ask(`set the properties of ${fullName(as)}`, "AlterCollection", { ...where(as), properties });
-  }
-  if (keyed) return;
-  for (const partition_name of c.partitions.filter((p) => p !== "_default")) {
-    const what = `create partition ${partition_name} of ${fullName(as)}`;
-    await calls.ask(what, "CreatePartition", { ...where(as), partition_name });
-  }
-}
-
-/** Creates the indexes that this version of Milvus has. */
-export async function createIndexes(
-  calls: MilvusCalls,
-  c: CollectionEntry,
-  as: CollectionName,
-  version: string,
-): Promise<void> {
-  for (const index of c.indexes)
-    if (knowsIndex(index.params.index_type, version)) await createIndex(calls, as, index);
-}
-
-export async function createIndex(
-  calls: MilvusCalls,
-  c: CollectionName,
-  { name, field, params }: IndexEntry,
-): Promise<void> {
-  const request = { ...where(c), field_name: field, index_name: name, extra_params: pairsOf(params) };
-  await calls.ask(`create index ${name} of ${fullName(c)}`, "CreateIndex", request);
-}
-
-function fieldType(f: FieldEntry): FieldType {
-  return {
-    name: f.name,
-    description: f.description,
-    data_type: DataType[f.type as keyof typeof DataType],
-    is_primary_key: f.primaryKey,
-    autoID: f.autoId,
-    is_partition_key: f.partitionKey,
-    ...(f.clusteringKey ? { is_clustering_key: true } : {}),
-    ...(f.nullable ? { nullable: true } : {}),
-    ...(f.default === undefined ? {} : { default_value: f.default as FieldType["default_value"] }),
-    ...(f.elementType ? { element_type: DataType[f.elementType as keyof typeof DataType] } : {}),
-    ...(f.computed ? { is_function_output: true } : {}),
-    type_params: f.params,
-  };
-}
-
-function functionType(f: FunctionEntry): FunctionObject {
-  return {
-    name: f.name,
-    description: f.description,
-    type: f.type as unknown as FunctionObject["type"],
-    input_field_names: f.inputs,
-    output_field_names: f.outputs,
-    params: f.params,
   };
 }

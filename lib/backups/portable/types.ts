@@ -8,11 +8,20 @@ export type Value = null | boolean | number | bigint | string | Uint8Array | rea
 interface ScalarType {
   /** Name of the list in Milvus' messages. */
   readonly wire:
-    "bool_data" | "int_data" | "long_data" | "float_data" | "double_data" | "string_data" | "json_data";
+    | "bool_data"
+    | "int_data"
+    | "long_data"
+    | "float_data"
+    | "double_data"
+    | "string_data"
+    | "json_data"
+    | "geometry_wkt_data";
   readonly file: Pick<SchemaElement, "type" | "converted_type">;
   /** Sent as text: a JavaScript number can't hold all of its values. */
   readonly big?: true;
 }
+
+const TEXT = { type: "BYTE_ARRAY", converted_type: "UTF8" } as const;
 
 export const SCALARS: Readonly<Record<string, ScalarType>> = {
   Bool: { wire: "bool_data", file: { type: "BOOLEAN" } },
@@ -22,7 +31,11 @@ export const SCALARS: Readonly<Record<string, ScalarType>> = {
   Int64: { wire: "long_data", file: { type: "INT64" }, big: true },
   Float: { wire: "float_data", file: { type: "FLOAT" } },
   Double: { wire: "double_data", file: { type: "DOUBLE" } },
-  VarChar: { wire: "string_data", file: { type: "BYTE_ARRAY", converted_type: "UTF8" } },
+  VarChar: { wire: "string_data", file: TEXT },
+  Text: { wire: "string_data", file: TEXT },
+  // Proxies send and take these as WKT and RFC 3339 (Milvus, internal/proxy/validate_util.go).
+  Geometry: { wire: "geometry_wkt_data", file: TEXT },
+  Timestamptz: { wire: "string_data", file: TEXT },
   // Stored as bytes: a parser would round numbers that don't fit into a double.
   JSON: { wire: "json_data", file: { type: "BYTE_ARRAY" } },
 };
@@ -45,16 +58,19 @@ export const VECTORS: Readonly<Record<string, VectorType>> = {
 /** Any number of pairs of a 32-bit index and a 32-bit float. */
 export const SPARSE = "SparseFloatVector";
 export const ARRAY = "Array";
+/** A vector field in an array of structs. In a file, the vectors of a row are concatenated. */
+export const VECTOR_ARRAY = "ArrayOfVector";
 /** Milvus' own field for values that are not in the schema. */
 export const DYNAMIC_FIELD = "$meta";
 
 export function isVector(type: string): boolean {
-  return type === SPARSE || type in VECTORS;
+  return type === SPARSE || type === VECTOR_ARRAY || type in VECTORS;
 }
 
 /** Whether this release can back up a field's values. */
 export function isCarried({ type, elementType }: Pick<FieldEntry, "type" | "elementType">): boolean {
   if (type === ARRAY) return elementType !== undefined && elementType !== "JSON" && elementType in SCALARS;
+  if (type === VECTOR_ARRAY) return elementType !== undefined && elementType in VECTORS;
   return type in SCALARS || isVector(type);
 }
 
@@ -98,25 +114,28 @@ export interface FieldData {
   readonly type: string;
   readonly field_name: string;
   readonly is_dynamic?: boolean;
-  /** Of a nullable field: which rows have a value. */
+  /** Of a field that is nullable or has a default: which rows have a value. */
   readonly valid_data?: readonly boolean[];
   readonly scalars?: Readonly<Record<string, unknown>>;
   readonly vectors?: Readonly<Record<string, unknown>>;
+  readonly struct_arrays?: { readonly fields: readonly FieldData[] };
 }
 
 interface List {
   readonly data: readonly unknown[];
 }
 
-/** Reads a column from an answer of Milvus. */
+/** Reads a column of a response. */
 export function fromWire(field: FieldEntry, data: FieldData): Value[] {
-  const values = isVector(field.type) ? vectors(field, data) : scalars(field, data);
+  const values = isVector(field.type) ? vectors(field, data.vectors) : scalars(field, data);
   const valid = data.valid_data ?? [];
   if (valid.length === 0) return values;
+  // The dynamic field is nullable if it was enabled later, but never in a new collection.
+  const none = field.name === DYNAMIC_FIELD ? Buffer.from("{}") : null;
   // Some versions send a placeholder for null, others send nothing.
-  if (values.length === valid.length) return values.map((value, i) => (valid[i] ? value : null));
+  if (values.length === valid.length) return values.map((value, i) => (valid[i] ? value : none));
   let next = 0;
-  return valid.map((there) => (there ? values[next++]! : null));
+  return valid.map((there) => (there ? values[next++]! : none));
 }
 
 /** Writes a column for a request to Milvus. */
@@ -126,7 +145,9 @@ export function toWire(field: FieldEntry, values: readonly Value[]): FieldData {
     type: field.type,
     field_name: field.name,
     ...(field.name === DYNAMIC_FIELD ? { is_dynamic: true } : {}),
-    ...(field.nullable ? { valid_data: values.map((value) => value !== null) } : {}),
+    ...(field.nullable || field.default !== undefined
+      ? { valid_data: values.map((value) => value !== null) }
+      : {}),
     ...(isVector(field.type)
       ? { vectors: vectorField(field, there as Uint8Array[]) }
       : { scalars: scalarField(field, there) }),
@@ -135,7 +156,7 @@ export function toWire(field: FieldEntry, values: readonly Value[]): FieldData {
 
 function scalars({ type, elementType }: FieldEntry, data: FieldData): Value[] {
   if (type !== ARRAY) return decode(type, data.scalars);
-  const { data: arrays } = data.scalars?.array_data as List;
+  const arrays = (data.scalars?.array_data as List | undefined)?.data ?? [];
   return arrays.map((array) => decode(elementType!, array as Readonly<Record<string, unknown>>));
 }
 
@@ -156,10 +177,16 @@ function encode(type: string, values: readonly Value[]): Record<string, unknown>
   return { [wire]: { data: big ? values.map(String) : values } };
 }
 
-function vectors(field: FieldEntry, { vectors: from }: FieldData): Value[] {
-  if (field.type === SPARSE) return (from?.sparse_float_vector as { contents: Uint8Array[] }).contents;
+function vectors(field: FieldEntry, from: FieldData["vectors"]): Uint8Array[] {
+  if (field.type === VECTOR_ARRAY) {
+    const rows = ((from?.vector_array as List | undefined)?.data ?? []) as FieldData["vectors"][];
+    return rows.map((row) => Buffer.concat(vectors({ ...field, type: field.elementType! }, row)));
+  }
+  if (field.type === SPARSE)
+    return (from?.sparse_float_vector as { contents: Uint8Array[] } | undefined)?.contents ?? [];
   const { wire } = VECTORS[field.type]!;
   const sent = from?.[wire];
+  if (!sent) return [];
   const bytes =
     wire === "float_vector"
       ? new Uint8Array(Float32Array.from((sent as { data: number[] }).data).buffer)
@@ -174,14 +201,18 @@ function vectorField(field: FieldEntry, values: readonly Uint8Array[]): Record<s
     const dim = Math.max(1, ...values.map(sparseDimension));
     return { dim, sparse_float_vector: { contents: values, dim } };
   }
+  const dim = Number(field.params.dim);
+  if (field.type === VECTOR_ARRAY) {
+    const data = values.map((row) => vectorField({ ...field, type: field.elementType! }, [row]));
+    return { dim, vector_array: { dim, data, element_type: field.elementType } };
+  }
   const { wire } = VECTORS[field.type]!;
   const all = Buffer.concat(values);
-  const dim = Number(field.params.dim);
   return { dim, [wire]: wire === "float_vector" ? { data: floats(all) } : all };
 }
 
 /** A plain array: the encoder of Milvus' messages takes no typed one. */
-export function floats(bytes: Uint8Array): number[] {
+function floats(bytes: Uint8Array): number[] {
   const aligned = bytes.byteOffset % 4 === 0 ? bytes : new Uint8Array(bytes);
   return Array.from(new Float32Array(aligned.buffer, aligned.byteOffset, aligned.length / 4));
 }

@@ -1,25 +1,17 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { FolderTarget } from "../../backups/folder";
 import { FORMAT, MANIFEST, type Manifest } from "../../backups/manifest";
 import { backupData } from "../../backups/portable/backup";
+import { compareData, type Comparison } from "../../backups/portable/compare";
 import type { EngineContext } from "../../backups/portable/context";
 import type { RestoreOptions, RestoreReport } from "../../backups/portable/destinations";
 import { restoreData } from "../../backups/portable/restore";
 import { BACKUP_NAME } from "../../cluster/backups";
-import { openMilvus } from "../../milvus/client";
-import { messageOf } from "../../util/wait";
 import { UsageError } from "../exit";
 import { ProgressLine } from "../progress";
+import { accessTo, type Elsewhere } from "./login";
 import { inDirectory, totalOf } from "./source";
-
-/** A Milvus, or Milvus Lite, that isn't part of a cluster of ours. */
-export interface Elsewhere {
-  /** `host:port`, without TLS. */
-  readonly address: string;
-  /** File with root's password, if it has one. */
-  readonly passwordFile?: string;
-}
 
 /** Restores an exported backup. */
 export function restoreExport(
@@ -33,6 +25,18 @@ export function restoreExport(
     const onCollection = async (): Promise<void> => undefined;
     return restoreData(ctx, { ...o, manifest, prefix: basename(path), done: [], onCollection });
   });
+}
+
+/** Compares an exported backup with a server. */
+export function compareExport(
+  at: Elsewhere,
+  directory: string,
+  collections?: string[],
+): Promise<Comparison[]> {
+  const path = resolve(directory);
+  return withEngine(at, dirname(path), async (ctx) =>
+    compareData(ctx, { manifest: await inDirectory(path).manifest(), prefix: basename(path), collections }),
+  );
 }
 
 /** Writes all rows into a new directory, as an exported backup without etcd and a spec. */
@@ -61,22 +65,18 @@ export function exportMilvus(
 
 /** Interrupting the command stops the work, which then cleans up. */
 async function withEngine<T>(
-  { address, passwordFile }: Elsewhere,
+  at: Elsewhere,
   folder: string,
   work: (ctx: EngineContext) => Promise<T>,
 ): Promise<T> {
-  const password = passwordFile === undefined ? "" : (await readFile(passwordFile, "utf8")).trim();
-  const open = (): ReturnType<typeof openMilvus> =>
-    openMilvus(address, password).catch((error: unknown) => {
-      throw new Error(`can't log in to Milvus at ${address} as root: ${messageOf(error)}`, { cause: error });
-    });
+  const milvus = await accessTo(at);
   const line = new ProgressLine();
   const stop = new AbortController();
   const interrupt = (): void => stop.abort(new Error("interrupted"));
   process.once("SIGINT", interrupt);
   try {
     return await work({
-      milvus: { open },
+      milvus,
       target: new FolderTarget(folder),
       signal: stop.signal,
       log: (text) => line.note(text),

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { BackupList, BackupReply, Job } from "../../api/wire";
+import type { BackupList, BackupReply, BackupSummary, Job } from "../../api/wire";
 import { ALLOW_UNENCRYPTED } from "../arguments";
 import { clusterCommand } from "../cluster-command";
 import { confirmByName } from "../confirm";
@@ -83,13 +83,32 @@ function listText({ target, backups, oldVersionBytes }: BackupList): string {
     String(b.collections ?? ""),
     String(b.rows ?? ""),
     bytes(b.bytes),
-    b.problem ?? (b.unencrypted ? "not encrypted" : ""),
+    detailOf(b),
   ]);
   const head = ["name", "state", "created", "engine", "milvus", "collections", "rows", "size", "detail"];
   return `${table(head, rows)}\n\nin ${target}${kept}`;
 }
 
-function showText({ name, createdAt, engine, cluster, read, collections }: BackupReply): string {
+function detailOf({ problem, state, checked, warnings = [], unencrypted }: BackupSummary): string {
+  if (state !== "complete") return problem ?? "";
+  const details = [
+    unencrypted && "not encrypted",
+    !checked && "completeness not checked",
+    checked && warnings.length > 0 && "lacks rows: see backups show",
+  ];
+  return details.filter(Boolean).join(", ");
+}
+
+function showText({
+  name,
+  createdAt,
+  engine,
+  cluster,
+  read,
+  collections,
+  checked,
+  warnings = [],
+}: BackupReply): string {
   const about = facts([
     ["name", name],
     ["created", moment(createdAt)],
@@ -99,9 +118,18 @@ function showText({ name, createdAt, engine, cluster, read, collections }: Backu
       `${cluster.name} (${cluster.id}), Milvus ${cluster.milvus}, generation ${cluster.generation}`,
     ],
     ["from", `${read.from} to ${read.to}`],
+    ["completeness", checked ? "checked against the source" : "not checked"],
+    ...warnings.map((warning): [string, string] => ["warning", warning]),
   ]);
-  const rows = collections.map((c) => [c.name, String(c.rows), bytes(c.bytes), c.read.from, c.read.to]);
-  return `${about}\n\n${table(["collection", "rows", "size", "from", "to"], rows)}`;
+  const rows = collections.map((c) => [
+    c.name,
+    String(c.sourceRows ?? "unknown"),
+    String(c.rows),
+    bytes(c.bytes),
+    c.read.from,
+    c.read.to,
+  ]);
+  return `${about}\n\n${table(["collection", "source rows", "saved rows", "size", "from", "to"], rows)}`;
 }
 
 /** The job's result. */

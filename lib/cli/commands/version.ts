@@ -58,7 +58,9 @@ export function addDaemon(program: Command): void {
   program
     .command("daemon")
     .description("run the daemon of this peer (in its container)")
-    .action(async () => {
+    .option("--worker", "internal: run one backup or restore for the daemon")
+    .action(async ({ worker }: { worker?: boolean }) => {
+      if (worker) return (await import("../../backups/worker/child.js")).serveWorker();
       // Loaded only here, because that takes longer than any other command.
       // eslint-disable-next-line @typescript-eslint/no-require-imports
       const { runDaemon } = require("../../daemon") as typeof DaemonModule;

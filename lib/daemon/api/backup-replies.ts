@@ -8,6 +8,7 @@ const isoTime = z.iso.datetime().describe("ISO 8601, UTC");
 const window = z.object({ from: isoTime, to: isoTime });
 const count = z.int().min(0);
 const engine = z.enum(BACKUP_ENGINES);
+const completeness = { checked: z.boolean().optional(), warnings: z.array(z.string()).optional() };
 
 export const backupList: z.ZodType<BackupList> = z
   .object({
@@ -24,6 +25,7 @@ export const backupList: z.ZodType<BackupList> = z
         collections: count.optional(),
         rows: count.optional(),
         problem: z.string().optional(),
+        ...completeness,
         unencrypted: z.boolean().optional(),
       }),
     ),
@@ -36,8 +38,11 @@ export const backupReply: z.ZodType<BackupReply> = z
     createdAt: isoTime,
     engine,
     cluster: z.object({ name: z.string(), id: z.string(), milvus: z.string(), generation: z.int() }),
+    ...completeness,
     read: window,
-    collections: z.array(z.object({ name: z.string(), rows: count, bytes: count, read: window })),
+    collections: z.array(
+      z.object({ name: z.string(), rows: count, sourceRows: count.optional(), bytes: count, read: window }),
+    ),
   })
   .meta({ id: "Backup" });
 

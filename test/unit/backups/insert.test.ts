@@ -14,6 +14,7 @@ const PAGE = {
 async function asked(
   answers: (object | Error)[],
   autoId = false,
+  newKeys = autoId,
 ): Promise<{ methods: string[]; sent: string[] }> {
   const methods: string[] = [];
   const sent: string[] = [];
@@ -24,9 +25,13 @@ async function asked(
     if (next instanceof Error) throw next;
     return next;
   };
-  const calls = callsTo({ Insert: handle("Insert") as never, Upsert: handle("Upsert") as never });
+  const calls = callsTo({
+    Delete: ({ expr }: { expr: string }) => (methods.push(`Delete ${expr}`), {}),
+    Insert: handle("Insert") as never,
+    Upsert: handle("Upsert") as never,
+  });
   const fields = [field("id", "Int64", { primaryKey: true, autoId }), field("text", "VarChar")];
-  const to: Destination = { database: "default", name: "c", partition: "p", fields };
+  const to: Destination = { database: "default", name: "c", partition: "p", fields, newKeys };
   await insertPage(calls, to, PAGE);
   return { methods, sent };
 }
@@ -50,4 +55,16 @@ test("doesn't send keys that Milvus generates, and sends such rows only once", a
 
 test("doesn't send rows again that Milvus will never take", async () => {
   await expect(asked([refusal("IllegalArgument", "no such field")])).rejects.toThrow("no such field");
+});
+
+test("replaces rows with kept generated keys without an upsert, which would generate new ones", async () => {
+  expect(await asked([new Broken("14 UNAVAILABLE: gone"), {}], true, false)).toEqual({
+    methods: ["Insert", "Delete (id in [1,2])", "Insert"],
+    sent: ["id,text", "id,text"],
+  });
+});
+
+test("notices an error that has only a number, as those of Milvus Lite", async () => {
+  const status = { error_code: "Success", code: 1100, reason: "bad row" };
+  await expect(asked([{ status }])).rejects.toThrow("bad row");
 });

@@ -5,8 +5,6 @@ import {
   manifestSchema,
   type PortableBackup,
 } from "../../../lib/backups/manifest";
-import { importGroups } from "../../../lib/backups/portable/bulk-import";
-import type { ImportPlace } from "../../../lib/backups/portable/context";
 import { choose, parseName } from "../../../lib/backups/portable/names";
 import { planRestore } from "../../../lib/backups/portable/restore";
 import type { PortableRestore } from "../../../lib/backups/portable/destinations";
@@ -32,6 +30,7 @@ const entry = (name: string, o: Partial<CollectionEntry> = {}): CollectionEntry 
   replicas: 1,
   read: { from: MOMENT, to: MOMENT },
   rows: 0,
+  sourceRows: 0,
   files: [],
   ...o,
 });
@@ -65,10 +64,9 @@ function plan(
     here?: string[];
     aliases?: string[];
     version?: string;
-    imports?: ImportPlace;
   } = {},
 ) {
-  const { here = [], aliases = [], version = "v2.3.5", imports, ...options } = o;
+  const { here = [], aliases = [], version = "v2.3.5", ...options } = o;
   const calls = callsTo({
     ListCredUsers: () => ({ usernames: ["root"] }),
     ListDatabases: () => ({ db_names: ["default"] }),
@@ -87,61 +85,8 @@ function plan(
     onCollection: async () => undefined,
     ...options,
   };
-  return planRestore(calls, all, version, imports);
+  return planRestore(calls, all, version);
 }
-
-describe("if Milvus can import files from its own store", () => {
-  const MIB = 2 ** 20;
-  const files = (...mib: number[]) =>
-    mib.map((size, i) => ({
-      path: `data/${i}.parquet`,
-      partition: i % 2 ? "p" : "_default",
-      rows: 10,
-      sha256: "",
-      bytes: size * MIB,
-    }));
-  const imports = {} as ImportPlace;
-
-  test.each<[string, Partial<CollectionEntry>, string, string]>([
-    ["imports many rows", { files: files(100, 100) }, "v2.3.5", "by bulk import"],
-    [
-      "inserts few rows",
-      { files: files(4, 4) },
-      "v2.3.5",
-      "by inserts, because it is too small for bulk import to be quicker",
-    ],
-    [
-      "inserts many rows if the files would be small",
-      { files: files(28, 2) },
-      "v2.3.5",
-      "by inserts, because it is too small for bulk import to be quicker",
-    ],
-    [
-      "inserts types that bulk import doesn't support",
-      { files: files(100, 100), fields: [ID, { ...V, type: "Float16Vector" }] },
-      "v2.3.5",
-      "by inserts, because bulk import takes no field of type Float16Vector (v)",
-    ],
-    [
-      "inserts into a Milvus with which bulk import wasn't tested",
-      { files: files(100, 100) },
-      "v2.4.5",
-      "by inserts, because bulk import was only tested with Milvus 2.3, and this is v2.4.5",
-    ],
-  ])("%s, and says so", async (_, o, version, way) => {
-    const { report } = await plan(manifestOf([entry("a", o)]), { imports, version });
-    expect(report.steps[0]).toContain(`MiB), ${way}, then loaded`);
-  });
-
-  test("merges files of a partition, up to a maximum size", () => {
-    const groups = importGroups(files(60, 60, 60, 60, 60));
-    expect(groups.map((group) => group.map(({ path }) => path))).toEqual([
-      ["data/0.parquet", "data/2.parquet"],
-      ["data/1.parquet", "data/3.parquet"],
-      ["data/4.parquet"],
-    ]);
-  });
-});
 
 test("restores collections under their own names, and creates their databases first", async () => {
   const { report, databases } = await plan(

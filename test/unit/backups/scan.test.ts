@@ -1,66 +1,42 @@
 /** Rows are read page by page, each of them exactly once, whatever Milvus does meanwhile. */
-import { MOST_ROWS, PageSize, pagesOf, rangesOf, type Scan } from "../../../lib/backups/portable/scan";
-import { Broken, callsTo, field, refusal } from "./fake-server";
+import { PageSize, splitPage } from "../../../lib/backups/portable/page";
+import { keysOf, MAX_ROWS } from "../../../lib/backups/portable/query";
+import fc from "../../support/property";
+import { Broken, field, refusal } from "./fake-server";
+import { read, respond, scanner, sorted, sourceWith, upTo, type Query } from "./segments";
 
-interface Query {
-  readonly expr: string;
-  readonly output_fields: string[];
-  readonly query_params: { key: string; value: string }[];
-  readonly guarantee_timestamp: string;
-}
+const answer = (keys: readonly number[], request: Query) => respond([keys], request);
 
-const KEY = field("id", "Int64", { primaryKey: true });
-const TEXT = field("text", "VarChar");
-
-/** Answers as Milvus does: rows in the order of their keys, up to the limit. */
-function answer(keys: readonly number[], { expr, output_fields, query_params }: Query) {
-  const above = Number(/> (-?\d+)/.exec(expr)?.[1] ?? -Infinity);
-  const upTo = Number(/<= (-?\d+)/.exec(expr)?.[1] ?? Infinity);
-  const limit = Number(query_params.find(({ key }) => key === "limit")!.value);
-  const found = keys.filter((k) => k > above && k <= upTo).sort((a, b) => a - b);
-  const ids = found.slice(0, limit).map(String);
-  const data = {
-    id: { type: "Int64", field_name: "id", scalars: { long_data: { data: ids } } },
-    text: {
-      type: "VarChar",
-      field_name: "text",
-      scalars: { string_data: { data: ids.map((i) => `t${i}`) } },
+test("reads every key without the check's help, however duplicates are spread over segments", async () => {
+  const segment = fc.array(fc.nat(30), { maxLength: 60, size: "max" });
+  const holds = fc.asyncProperty(
+    fc.array(segment, { maxLength: 4 }),
+    fc.integer({ min: 1, max: 12 }),
+    async (segments, limit) => {
+      const source = sourceWith((request) => respond(segments, request), limit);
+      const found: number[] = [];
+      for await (const page of scanner(source)({ to: 99n })) found.push(...keysOf(source, page).map(Number));
+      expect(found).toEqual(sorted(new Set(segments.flat())));
     },
-  };
-  return { fields_data: output_fields.map((name) => data[name as "id"]) };
-}
+  );
+  await fc.assert(holds, { numRuns: 300 });
+});
 
-function scanOf(query: (request: Query) => object): Scan {
-  const calls = callsTo({ Query: query as never });
-  const place = { database: "default", name: "c", from: "77", size: new PageSize() };
-  return { ...place, calls, key: KEY, fields: [TEXT, KEY] };
-}
-
-async function read(scan: Scan): Promise<number[]> {
-  const ids: number[] = [];
-  for await (const range of rangesOf(scan)) {
-    for await (const page of pagesOf(scan, range)) ids.push(...page.columns[1]!.map(Number));
-  }
-  return ids;
-}
-
-const upTo = (count: number) => Array.from({ length: count }, (_, i) => i);
-
-test.each([0, 1, 64, 65, MOST_ROWS, MOST_ROWS + 1, 3 * MOST_ROWS])(
+test.each([0, 1, 64, 65, MAX_ROWS, MAX_ROWS + 1, 3 * MAX_ROWS])(
   "reads each of %i rows once",
   async (count) => {
     const keys = upTo(count);
-    const scan = scanOf((request) => answer(keys, request));
+    const scan = sourceWith((request) => answer(keys, request));
     expect(await read(scan)).toEqual(keys);
   },
 );
 
 test("every query sees all rows from before the start, in the order of their keys", async () => {
   const asked: Query[] = [];
-  await read(scanOf((request) => (asked.push(request), answer(upTo(100), request))));
+  await read(sourceWith((request) => (asked.push(request), answer(upTo(100), request))));
   expect(new Set(asked.map((q) => q.guarantee_timestamp))).toEqual(new Set(["77"]));
-  for (const { query_params } of asked) {
-    expect(query_params).toContainEqual({ key: "iterator", value: "True" });
+  for (const { query_params } of asked.filter((q) => q.output_fields[0] !== "count(*)")) {
+    expect(query_params).toContainEqual({ key: "iterator", value: "False" });
   }
 });
 
@@ -68,7 +44,7 @@ test("misses no row, and comes to an end, while others are being inserted", asyn
   const keys = upTo(500).map((i) => i * 1000);
   const before = [...keys];
   let next = 0;
-  const scan = scanOf((request) => {
+  const scan = sourceWith((request) => {
     // Each query adds a row between the others, and one above them.
     keys.push(next++ * 1000 + 1, 1_000_000 + next);
     return answer(keys, request);
@@ -78,20 +54,32 @@ test("misses no row, and comes to an end, while others are being inserted", asyn
   expect(found).toHaveLength(new Set(found).size);
 });
 
-test("reads smaller pages if rows are too large for one answer", async () => {
-  const limits: number[] = [];
-  const scan = scanOf((request) => {
-    const limit = Number(request.query_params[0]!.value);
-    if (request.output_fields.length === 1 || limit <= 20) return answer(upTo(300), request);
-    limits.push(limit);
-    return refusal("UnexpectedError", "query results exceed the maxOutputSize Limit 104857600");
+test.each([
+  "query results exceed the maxOutputSize Limit 104857600",
+  "query results exceed the limit size",
+  "Received message larger than max (3000000 vs 2097152)",
+])("reads smaller pages after: %s", async (reason) => {
+  const scan = sourceWith((request) => {
+    const response = answer(upTo(300), request);
+    const texts = response.fields_data[0]!.scalars.string_data?.data ?? [];
+    return texts.length <= 20 ? response : refusal("UnexpectedError", reason);
   });
   expect(await read(scan)).toEqual(upTo(300));
-  expect(limits).toEqual([65, 33]);
+});
+
+test.each([
+  ["IllegalArgument", "invalid parameter", "invalid parameter"],
+  ["CollectionNotExists", "collection not found", "not found"],
+  ["UnexpectedError", "cannot parse expression: x", "cannot parse"],
+  ["UnexpectedError", "field text is not loaded", "Load the collection with all fields"],
+])("doesn't retry %s: %s", async (code, reason, message) => {
+  const query = jest.fn(() => refusal(code, reason));
+  await expect(read(sourceWith(query))).rejects.toThrow(message);
+  expect(query).toHaveBeenCalledTimes(1);
 });
 
 test("reports Milvus' limit if a single row is too large", async () => {
-  const scan = scanOf((request) =>
+  const scan = sourceWith((request) =>
     request.output_fields.length === 1
       ? answer(upTo(3), request)
       : refusal("UnexpectedError", "query results exceed the maxOutputSize Limit 104857600"),
@@ -101,7 +89,7 @@ test("reports Milvus' limit if a single row is too large", async () => {
 
 test("retries a read that fails", async () => {
   let calls = 0;
-  const scan = scanOf((request) => {
+  const scan = sourceWith((request) => {
     calls++;
     if (calls === 2) throw new Broken("14 UNAVAILABLE: gone");
     return calls === 3 ? refusal("UnexpectedError", "collection not loaded") : answer(upTo(10), request);
@@ -115,26 +103,29 @@ test("refuses rows that are out of order, because others could be missing", asyn
     for (const { scalars } of fields_data) scalars.long_data?.data.reverse();
     return { fields_data };
   };
-  await expect(read(scanOf(backwards))).rejects.toThrow(/not in the order of their primary keys/);
+  await expect(read(sourceWith(backwards))).rejects.toThrow(/not in the order of their primary keys/);
 });
 
 test("fails if Milvus leaves out a column", async () => {
   const without = (request: Query) => {
     const { fields_data } = answer(upTo(10), request);
-    return { fields_data: fields_data.filter(({ field_name }) => field_name === "id") };
+    return { fields_data: fields_data.filter(({ field_name }) => field_name !== "text") };
   };
-  await expect(read(scanOf(without))).rejects.toThrow("read default/c: Milvus sent no values of text");
+  await expect(read(sourceWith(without))).rejects.toThrow("read default/c: Milvus sent no values of text");
 });
 
-test("pages have as many rows as fit, if all are as large as the largest so far", () => {
-  const size = new PageSize();
+test("pages shrink at once, and grow gradually to as many rows as fit", () => {
+  const size = new PageSize([field("text", "VarChar")]);
   const seen = (length: number) => {
     size.seen({ rows: 1, columns: [["x".repeat(length - 4)]] });
     return size.rows;
   };
-  expect(seen(512)).toBe(1024);
-  expect(seen(8192)).toBe(64);
-  expect(seen(512)).toBe(64);
-  expect(seen(10_000_000)).toBe(1);
-  expect(size.halve()).toBe(false);
+  expect([512, 512, 512, 8192, 4, 10_000_000].map(seen)).toEqual([256, 1024, 1024, 64, 256, 1]);
+});
+
+test("an oversized page of an old backup is split without losing a row", () => {
+  const texts = upTo(101).map((i) => String(i).padEnd(60_000));
+  const pages = [...splitPage({ rows: 101, columns: [texts] })];
+  expect(Math.max(...pages.map(({ rows }) => rows)) * 60_000).toBeLessThan(2 ** 20);
+  expect(pages.flatMap(({ columns }) => columns[0])).toEqual(texts);
 });

@@ -1,6 +1,6 @@
 /** Converts each of Milvus' types to Parquet and back. */
 import type { FieldEntry } from "../../../lib/backups/manifest";
-import { type Page, readParquet, writeParquet } from "../../../lib/backups/portable/parquet";
+import { readParquet, writeParquet } from "../../../lib/backups/portable/parquet";
 import {
   columnsOf,
   type FieldData,
@@ -9,6 +9,7 @@ import {
   toWire,
   type Value,
 } from "../../../lib/backups/portable/types";
+import type { Page } from "../../../lib/backups/portable/page";
 
 const field = (type: string, o: Partial<FieldEntry> = {}): FieldEntry => ({
   name: "f",
@@ -118,6 +119,13 @@ test.each([
     scalars: { long_data: { data } },
   });
   expect(back).toMatchObject({ valid_data, scalars: { long_data: { data: ["1", "3"] } } });
+});
+
+test("a struct's vectors keep their rows, also the empty ones", async () => {
+  const of = field("ArrayOfVector", { elementType: "FloatVector", params: { dim: "2" } });
+  const data = [[], [1, 2, 3, 4], [5, 6]].map((floats) => ({ dim: 2, float_vector: { data: floats } }));
+  const vectors = { dim: 2, vector_array: { dim: 2, data, element_type: "FloatVector" } };
+  expect((await kept(of, { type: of.type, field_name: "f", vectors })).vectors).toEqual(vectors);
 });
 
 test("an array that is null doesn't become an empty one", async () => {

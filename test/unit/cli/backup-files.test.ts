@@ -47,6 +47,22 @@ test("an exported backup can be imported into another cluster, under another nam
   }
 });
 
+test.each([1, 2])(
+  "a backup of format %i is imported, and listed and shown as not checked",
+  async (format) => {
+    const there = await cluster("there");
+    await importBackup(
+      there.cluster,
+      inDirectory(join(__dirname, `../../fixtures/backups/format-${format}`)),
+      "old",
+    );
+    const { backups } = there.cluster.o.daemons[0]!.client;
+    const unchecked = { checked: false, warnings: [expect.stringContaining("Make a new backup")] };
+    expect((await backups.list()).backups).toMatchObject([{ name: "old", rows: 100, ...unchecked }]);
+    expect(await backups.get("old")).toMatchObject(unchecked);
+  },
+);
+
 const sha256 = (content: Buffer): string => createHash("sha256").update(content).digest("hex");
 
 test("a repeated export only fetches the manifest, and files that are missing or damaged", async () => {

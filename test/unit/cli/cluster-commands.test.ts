@@ -339,7 +339,12 @@ describe("backups", () => {
   test("are shown with the time that their data is from", async () => {
     const { stdout } = await terminal.run("backups", "show", "nightly");
     expect(stdout).toMatch(/from +2026-01-02T03:04:05.000Z to 2026-01-02T03:04:06.000Z/);
-    expect(stdout).toMatch(/default\/films +7 /);
+    expect(stdout).toMatch(/default\/films +unknown +7 /);
+  });
+
+  test("of a daemon before 0.3.0 are shown as not checked", async () => {
+    expect((await terminal.run("backups", "list")).stdout).toMatch(/nightly .* completeness not checked/);
+    expect((await terminal.run("backups", "show", "nightly")).stdout).toMatch(/completeness +not checked/);
   });
 
   test.each([

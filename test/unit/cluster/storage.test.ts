@@ -1,4 +1,3 @@
-import { importFolder } from "../../../lib/cluster/backups";
 import { driveDirs, poolPeers, poolsAreRanges, poolWith } from "../../../lib/cluster/pool";
 import { dataPathsOutside, mountPointsOf } from "../../../lib/cluster/disks";
 import type { MinioStorage, PoolInput, S3Settings, StorageInput } from "../../../lib/cluster/spec";
@@ -344,15 +343,5 @@ describe("facts of a pool", () => {
   test("a later pool has the first one's parity, not its own default", () => {
     const [first, later] = facts({ pools: [wide(1, 3, 1), wide(4, 5, 4)] });
     expect([first!.parity, later!.parity, later!.setSize]).toEqual([1, 1, 8]);
-  });
-});
-
-test("Milvus imports from its own bucket, wherever the backups are", () => {
-  const backups = { target: { s3: { endpoint: "https://other.example", bucket: "elsewhere" } } };
-  expect(importFolder(spec({ backups }))).toEqual({ bucket: "milvus-bucket", folder: "imports" });
-  const storage = { s3: { endpoint: "https://s3.example", rootPath: "files" } };
-  expect(importFolder(spec({ storage, backups }))).toEqual({
-    bucket: "milvus-bucket",
-    folder: "files-imports",
   });
 });

@@ -19,6 +19,7 @@ import type { HttpAnswer, HttpRequest } from "../../../lib/util/http";
 import type { Log } from "../../../lib/util/log";
 
 export { MemoryMembership, MemoryStore } from "../../../lib/etcd/fake";
+import { withInlineWorker } from "../../support/inline-worker";
 
 // Long enough for a busy machine. A wait that never ends still fails.
 jest.setTimeout(30_000);
@@ -127,12 +128,11 @@ export class FakeHost {
       }),
       http: { get: (url) => this.answer(url), send: (request: HttpRequest) => this.sent(request) },
       milvus: this.milvus,
-      backups: {
+      backups: withInlineWorker({
         target: () => new FolderTarget(join(this.dir, "bucket")),
-        imports: () => undefined,
         milvus: () => ({ open: () => this.openMilvus() }),
         tls: () => ({ ca: "ca", cert: "cert", key: "key" }),
-      },
+      }),
       docker: this.docker,
       imageCopies: { copy: async () => false, coming: () => undefined },
     };

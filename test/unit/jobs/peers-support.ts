@@ -37,6 +37,7 @@ import {
   SECRETS,
   specOf,
 } from "../daemon/support";
+import { withInlineWorker } from "../../support/inline-worker";
 
 const KEYS = keys("c1");
 export const OLD_TOKEN = "0".repeat(64);
@@ -188,10 +189,9 @@ export class Peer {
     const backups: BackupStores = {
       ...own.backups,
       target: (...asked) => this.cluster.targetFor(this.name, ...asked),
-      imports: () => undefined,
       milvus: (...asked) => this.cluster.milvusAccess ?? own.backups.milvus(...asked),
     };
-    return { ...own, backups, store, milvus, membership, term };
+    return { ...own, backups: withInlineWorker(backups), store, milvus, membership, term };
   }
 
   /** Starts the daemon. It only knows what its files say. */

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { BackupCatalog } from "../../../../backups/catalog";
 import type { PhysicalContext } from "../../../../backups/physical/tool";
 import type { EngineContext } from "../../../../backups/portable/context";
+import type { Operation, OptionsOf, ResultOf, WorkerContext } from "../../../../backups/worker/operations";
 import { BACKUP_NAME, milvusBackupImage } from "../../../../cluster/backups";
 import { clientAddress, peerOf } from "../../../../cluster/host";
 import { milvusBackupFiles } from "../../../../render/milvus-backup";
@@ -31,14 +32,32 @@ const STOP_MS = 30_000;
 
 type Context = Omit<JobContext, "params" | "setResult">;
 
-/** What the portable engine works with: the backups' target, and Milvus through this peer's load balancer. */
+/** The backups' target, and Milvus through this peer's load balancer. */
 export function engineOf(ctx: Context): EngineContext {
-  const { spec, secrets, adapters, identity, signal } = ctx;
-  const address = clientAddress(spec, peerOf(spec, identity.name).address, spec.ports.lb);
+  const { spec, secrets, address, ...reporting } = workerContext(ctx);
+  const { backups } = ctx.adapters;
   return {
-    milvus: adapters.backups.milvus(address, secrets.cluster.milvusRootPassword),
-    target: adapters.backups.target(spec, secrets.cluster),
-    imports: adapters.backups.imports(spec, secrets.cluster),
+    ...reporting,
+    milvus: backups.milvus(address, secrets.milvusRootPassword),
+    target: backups.target(spec, secrets),
+  };
+}
+
+/** Runs an operation of the portable engine in a worker process. */
+export function inWorker<O extends Operation>(
+  ctx: Context,
+  operation: O,
+  options: OptionsOf<O>,
+): Promise<ResultOf<O>> {
+  return ctx.adapters.backups.worker(workerContext(ctx), operation, options);
+}
+
+function workerContext(ctx: Context): WorkerContext {
+  const { spec, secrets, identity, signal } = ctx;
+  return {
+    spec,
+    secrets: secrets.cluster,
+    address: clientAddress(spec, peerOf(spec, identity.name).address, spec.ports.lb),
     signal,
     log: (text) => ctx.log(text),
     progress: (part, detail) => {

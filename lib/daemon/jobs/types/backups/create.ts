@@ -7,7 +7,6 @@ import {
   type PhysicalManifest,
 } from "../../../../backups/manifest";
 import { backupPhysically } from "../../../../backups/physical/create";
-import { backupData } from "../../../../backups/portable/backup";
 import { once } from "../../../../backups/target";
 import { milvusBackupProblem } from "../../../../cluster/backups";
 import { canonicalJson } from "../../../../cluster/canonical";
@@ -17,7 +16,15 @@ import { BadRequest } from "../../../../util/errors";
 import { messageOf } from "../../../../util/wait";
 import { withEtcdDatabase } from "../../etcd-database";
 import { Cancelled, type JobContext, type JobStep, type JobType } from "../../type";
-import { backupName, catalogOf, collectionNames, engineOf, nextAttempt, physicalOf } from "./context";
+import {
+  backupName,
+  catalogOf,
+  collectionNames,
+  engineOf,
+  inWorker,
+  nextAttempt,
+  physicalOf,
+} from "./context";
 import { retain } from "./delete";
 
 const ETCD = "etcd.db";
@@ -96,7 +103,7 @@ async function readRows(ctx: Context): Promise<DataManifest> {
   const catalog = catalogOf(ctx);
   const prefix = nameOf(ctx);
   const { databases, collections } = ctx.params;
-  return backupData(engineOf(ctx), {
+  return inWorker(ctx, "backup", {
     prefix,
     databases,
     collections,

@@ -1,10 +1,9 @@
 import { z } from "zod";
 import { isPortable } from "../../../../backups/manifest";
-import { drillData } from "../../../../backups/portable/drill";
 import { Damaged } from "../../../../backups/portable/verify";
 import { BadRequest, NotFound } from "../../../../util/errors";
 import type { JobContext, JobStep, JobType } from "../../type";
-import { allowUnencrypted, backupName, catalogOf, engineOf, nextMark } from "./context";
+import { allowUnencrypted, backupName, catalogOf, inWorker, nextMark } from "./context";
 import { MOST_FINDINGS } from "./verify";
 
 const params = z.strictObject({
@@ -32,7 +31,7 @@ const drill: JobStep<Params> = {
     const name = ctx.params.name ?? (await newest(ctx));
     const manifest = await catalogOf(ctx).manifest(name, ctx.params);
     if (!isPortable(manifest)) throw new BadRequest(`"${name}" can't be tested by a drill: ${NOT_READABLE}`);
-    const tested = drillData(engineOf(ctx), { manifest, prefix: name, mark: await nextMark(ctx) });
+    const tested = inWorker(ctx, "drill", { manifest, prefix: name, mark: await nextMark(ctx) });
     const { findings, ...found } = await tested.catch((error: unknown) => {
       if (!(error instanceof Damaged)) throw error;
       throw new Error(`"${name}" cannot be restored: ${error.message}`, { cause: error });

@@ -2,14 +2,13 @@ import { z } from "zod";
 import { isPhysical, isPortable, type Manifest } from "../../../../backups/manifest";
 import { restorePhysically } from "../../../../backups/physical/restore";
 import type { RestoreOptions, RestoreReport } from "../../../../backups/portable/destinations";
-import { restoreData } from "../../../../backups/portable/restore";
 import type { JobContext, JobStep, JobType } from "../../type";
 import {
   allowUnencrypted,
   backupName,
   catalogOf,
   collectionNames,
-  engineOf,
+  inWorker,
   nextMark,
   physicalOf,
 } from "./context";
@@ -78,7 +77,7 @@ const restore: JobStep<Params> = {
 
 /** Restores with the engine that made the backup. */
 async function restored(ctx: Context, manifest: Manifest, o: RestoreOptions): Promise<RestoreReport> {
-  if (isPortable(manifest)) return restoreData(engineOf(ctx), { ...o, manifest, prefix: manifest.name });
+  if (isPortable(manifest)) return inWorker(ctx, "restore", { ...o, manifest, prefix: manifest.name });
   if (!isPhysical(manifest))
     throw new Error(`this release doesn't know the engine that made "${manifest.name}"`);
   return restorePhysically(physicalOf(ctx), { ...o, manifest });

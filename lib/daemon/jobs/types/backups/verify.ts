@@ -2,10 +2,10 @@ import { z } from "zod";
 import { isPhysical, isPortable, type BackedUpObject, type Manifest } from "../../../../backups/manifest";
 import { verifyPhysical, type Verified } from "../../../../backups/physical/verify";
 import type { EngineContext } from "../../../../backups/portable/context";
-import { verifyData } from "../../../../backups/portable/verify";
 import { digestOf, NotEncrypted, NotThere } from "../../../../backups/target";
+import { warningsOf } from "../../../../backups/warnings";
 import type { JobContext, JobStep, JobType } from "../../type";
-import { backupName, catalogOf, engineOf } from "./context";
+import { backupName, catalogOf, engineOf, inWorker } from "./context";
 
 /** How many findings the job's result has. All of them are in its log. */
 export const MOST_FINDINGS = 20;
@@ -29,12 +29,13 @@ const verify: JobStep<Params> = {
     const { name } = ctx.params;
     const manifest = await manifestOf(ctx);
     const engine = engineOf(ctx);
-    const { files, findings } = await verified(engine, manifest);
+    const { files, findings } = await verified(ctx, manifest);
     for (const object of [manifest.etcd, manifest.spec]) {
       const problem = object && (await problemIn(engine, name, object));
       if (problem !== undefined) findings.push({ path: object!.path, problem });
     }
     for (const { path, problem } of findings) ctx.log(`${path}: ${problem}`, "error");
+    for (const warning of warningsOf(manifest.data)) ctx.log(warning, "warn");
     const rows = manifest.data.collections.map((c) => c.rows).reduce((sum, n) => sum + n, 0);
     await ctx.setResult({ name, files, rows, findings: findings.slice(0, MOST_FINDINGS) });
     const [first] = findings;
@@ -43,7 +44,7 @@ const verify: JobStep<Params> = {
     ctx.log(
       isPhysical(manifest)
         ? `"${name}" has all of its ${files} file(s), with the right sizes; their content can't be checked`
-        : `"${name}" is complete: ${rows} rows in ${files} file(s)`,
+        : `"${name}" is intact: ${rows} rows in ${files} file(s)`,
     );
   },
 };
@@ -61,12 +62,12 @@ async function manifestOf(ctx: JobContext<Params>): Promise<Manifest> {
   }
 }
 
-async function verified(engine: EngineContext, manifest: Manifest): Promise<Verified> {
-  if (isPhysical(manifest)) return verifyPhysical(engine, manifest);
+async function verified(ctx: JobContext<Params>, manifest: Manifest): Promise<Verified> {
+  if (isPhysical(manifest)) return verifyPhysical(engineOf(ctx), manifest);
   if (!isPortable(manifest))
     throw new Error(`this release doesn't know the engine that made "${manifest.name}"`);
   const files = manifest.data.collections.reduce((sum, c) => sum + c.files.length, 0);
-  return { files, findings: await verifyData(engine, manifest, manifest.name) };
+  return { files, findings: await inWorker(ctx, "verify", { manifest, prefix: manifest.name }) };
 }
 
 async function problemIn(

@@ -1,0 +1,18 @@
+/** A Milvus release series as a number that can be compared: 2.3 is 203. */
+export type Line = number;
+
+/** An unknown version counts as a new one: Milvus itself then rejects what it doesn't support. */
+export function lineOf(version: string): Line {
+  const match = /^(?:pkg\/)?v?(\d+)\.(\d+)/.exec(version);
+  return match ? Number(match[1]) * 100 + Number(match[2]) : Infinity;
+}
+
+/**
+ * Whether a restore can keep generated primary keys. `allow_insert_auto_id` came with Milvus 2.6.3 (release notes), and was backported to late
+ * 2.5 releases. Milvus Lite takes any key, but counts its own from 1, so new rows would overwrite those restored from another Lite.
+ */
+export function keepsAutoIds(source: string, destination: string): "yes" | "no" | "maybe" {
+  const line = lineOf(destination);
+  if (line < 205 || [source, destination].every((version) => version.startsWith("milvus_lite"))) return "no";
+  return line === 205 || /2\.6\.[012]\b/.test(destination) ? "maybe" : "yes";
+}
