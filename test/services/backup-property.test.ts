@@ -29,7 +29,9 @@ async function writeHistory(
     const write = async (method: "insert" | "upsert", data: Row[]): Promise<void> => {
       if (data.length > 0) await ok(client[method]({ ...into, data: structuredClone(data) } as never));
       for (const row of data) {
-        written.set(row.pk as string, { partition, row });
+        // An upsert of Milvus Lite keeps the dynamic fields that the new row lacks.
+        const kept = c.isLite ? written.get(row.pk as string)?.row : undefined;
+        written.set(row.pk as string, { partition, row: { ...kept, ...row } });
         usedKeys.set(row.pk as string, partition);
       }
     };

@@ -45,7 +45,10 @@ export class RandomCollection extends Random {
   serial = 0;
   private readonly columns: Record<string, Column>;
 
-  constructor(seed: number, isLite: boolean) {
+  constructor(
+    seed: number,
+    readonly isLite: boolean,
+  ) {
     super(seed);
     const isBinary = !isLite && this.chance(0.2);
     const dim = 8 * (1 + this.below(3));
