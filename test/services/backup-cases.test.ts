@@ -1,5 +1,6 @@
 /** Collections that backups, restores or drills of 0.2.0 got wrong, on real Milvus 2.3.5 and Milvus Lite. */
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { DataType, FunctionType } from "@zilliz/milvus2-sdk-node";
 import { FolderTarget } from "../../lib/backups/folder";
 import { scanRange } from "../../lib/backups/portable/scan";
@@ -45,6 +46,29 @@ describe("30,000 rows, of which a batch of 500 was inserted twice", () => {
     await milvus.restore(manifest);
     expect(await milvus.count("retried")).toBe(30_000);
   });
+});
+
+test("inserts, retried inserts, upserts and deletes during a backup cause no alarm and no loss", async () => {
+  const collection_name = "busy";
+  const stable = rows(3_000, (i) => ({ id: i * 2 }));
+  await milvus.create(collection_name, [ID, VECTOR], stable, { shards_num: 2 });
+  const random = new Random(1);
+  const some = (offset: number): Row[] => rows(5, () => ({ id: Number(random.pick(stable).id) + offset }));
+  const writes = [
+    () => milvus.client.insert({ collection_name, data: [...some(1), ...some(0)] } as never),
+    () => milvus.client.upsert({ collection_name, data: some(1) } as never),
+    () => milvus.client.deleteEntities({ collection_name, filter: `id in [${some(1).map(({ id }) => id)}]` }),
+  ];
+  let isDone = false;
+  const backup = milvus.backup(collection_name, { queryLimit: 200 }).finally(() => (isDone = true));
+  const writers = writes.map(async (write) => {
+    let count = 0;
+    for (; !isDone && count < 300; count++) await ok(write()).then(() => sleep(20));
+    expect(count).toBeGreaterThan(5);
+  });
+  const [manifest] = await Promise.all([backup, ...writers]);
+  await milvus.restore(manifest);
+  expect(await milvus.count(collection_name, "id % 2 == 0")).toBe(stable.length);
 });
 
 describe("a backup", () => {

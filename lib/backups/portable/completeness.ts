@@ -4,7 +4,7 @@ import { bytesOf, filterRows, type Page } from "./page";
 import { countRows, keysOf, listKeys, type Source } from "./query";
 
 /** Reads the rows of a range, in key order. The check doesn't trust it. */
-export type Reader = (range: Range) => AsyncIterable<Page>;
+export type Reader = (source: Source, range: Range) => AsyncIterable<Page>;
 
 /** Concurrent writes can make two queries disagree. A difference that lasts this many attempts is real. */
 const ATTEMPTS = 8;
@@ -27,10 +27,10 @@ export class CompletenessCheck {
 
   /** Adjacent ranges that cover all rows that exist now. They are fixed before the first read, so a backup ends under constant inserts. */
   async ranges(): Promise<Range[]> {
-    const { source } = this;
     const ranges: Range[] = [];
     const to = await this.readableUpTo();
     for (let misses = 0; ;) {
+      const source = this.sourceFor(misses);
       const after = ranges.at(-1)?.to;
       if (after !== undefined && after === to) return ranges;
       const beyond = inRange(source.key, { after, to });
@@ -51,7 +51,7 @@ export class CompletenessCheck {
   /** Passes on the pages of a range, and adds rows that were written behind the reader. Throws if the reader skips a row. */
   async *read({ after, to }: Range, reader: Reader): AsyncGenerator<Page> {
     let [saved, bytes]: [Key[], number] = [[], 0];
-    for await (const page of reader({ after, to })) {
+    for await (const page of reader(this.source, { after, to })) {
       const keys = keysOf(this.source, page);
       saved.push(...keys);
       bytes += bytesOf({ columns: [keys] });
@@ -91,15 +91,15 @@ export class CompletenessCheck {
 
   /** The keys that the source has in a range, besides these. */
   private async otherKeys(range: Range, saved: readonly Key[]): Promise<Key[]> {
-    const { source } = this;
-    const within = inRange(source.key, range);
+    const within = inRange(this.source.key, range);
     const known = [...saved];
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const source = this.sourceFor(attempt);
       const others = known.length === 0 ? within : `${within} && not ${oneOf(source.key, known)}`;
       const rows = await countRows(source, others);
       const { keys } = rows === 0 ? { keys: [] } : await listKeys(source, others);
       known.push(...keys);
-      if ((await this.countKeys(keys)) >= rows) return known.slice(saved.length);
+      if ((await countKeys(source, keys)) >= rows) return known.slice(saved.length);
     }
     throw this.incomplete(`Milvus counts more rows with ${within} than it returns`);
   }
@@ -107,12 +107,13 @@ export class CompletenessCheck {
   /** A row that exists before and after a read, and isn't in its result, is no concurrent write. */
   private async *readAgain(range: Range, unsaved: Set<Key>, reader: Reader): AsyncGenerator<Page> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      for await (const page of reader(range)) {
-        const wanted = keysOf(this.source, page).map((key) => unsaved.delete(key));
+      const source = this.sourceFor(attempt);
+      for await (const page of reader(source, range)) {
+        const wanted = keysOf(source, page).map((key) => unsaved.delete(key));
         if (wanted.includes(true)) yield filterRows(page, (row) => wanted[row]!);
         if (unsaved.size === 0) return;
       }
-      if ((await this.countKeys([...unsaved])) === 0) return;
+      if ((await countKeys(source, [...unsaved])) === 0) return;
     }
     const [first] = unsaved;
     throw this.incomplete(
@@ -120,8 +121,9 @@ export class CompletenessCheck {
     );
   }
 
-  private async countKeys(keys: readonly Key[]): Promise<number> {
-    return keys.length === 0 ? 0 : countRows(this.source, oneOf(this.source.key, keys));
+  /** Two queries can go to different replicas, of which one lags. So retries are strongly consistent. */
+  private sourceFor(attempt: number): Source {
+    return attempt === 0 ? this.source : { ...this.source, from: undefined };
   }
 
   private incomplete(problem: string): Error {
@@ -131,4 +133,8 @@ export class CompletenessCheck {
         "Check that Milvus is healthy and retry; if it fails again, use the engine milvus-backup and report a bug",
     );
   }
+}
+
+async function countKeys(source: Source, keys: readonly Key[]): Promise<number> {
+  return keys.length === 0 ? 0 : countRows(source, oneOf(source.key, keys));
 }

@@ -33,8 +33,8 @@ export interface Source extends CollectionName, Connections {
   readonly key: FieldEntry;
   /** Columns of a page, in this order. */
   readonly fields: readonly FieldEntry[];
-  /** Every query sees all writes before this Milvus timestamp. */
-  readonly from: string;
+  /** Every query sees all writes before this Milvus timestamp. Without one, queries are strongly consistent, and slower. */
+  readonly from?: string;
   /** The limit of queries. */
   readonly limit: number;
 }
@@ -121,7 +121,7 @@ export function readRequest(source: Source): object {
     ...where(source),
     ...(source.partition === undefined ? {} : { partition_names: [source.partition] }),
     guarantee_timestamp: source.from,
-    consistency_level: "Customized",
+    consistency_level: source.from === undefined ? "Strong" : "Customized",
     use_default_consistency: false,
   };
 }

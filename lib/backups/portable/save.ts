@@ -26,7 +26,7 @@ export async function saveRows(
   async function* readRanges(signal: AbortSignal): AsyncGenerator<Page, undefined> {
     const size = new PageSize(source.fields);
     for (const range of ranges)
-      for await (const page of check.read(range, (part) => scanRange(source, part, size))) {
+      for await (const page of check.read(range, (from, part) => scanRange(from, part, size))) {
         signal.throwIfAborted();
         yield page;
       }

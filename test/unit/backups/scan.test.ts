@@ -15,7 +15,8 @@ test("reads every key without the check's help, however duplicates are spread ov
     async (segments, limit) => {
       const source = sourceWith((request) => respond(segments, request), limit);
       const found: number[] = [];
-      for await (const page of scanner(source)({ to: 99n })) found.push(...keysOf(source, page).map(Number));
+      for await (const page of scanner(source)(source, { to: 99n }))
+        found.push(...keysOf(source, page).map(Number));
       expect(found).toEqual(sorted(new Set(segments.flat())));
     },
   );

@@ -9,6 +9,7 @@ export interface Query {
   readonly output_fields: string[];
   readonly query_params?: { key: string; value: string }[];
   readonly guarantee_timestamp: string;
+  readonly consistency_level: string;
 }
 
 const KEY = field("id", "Int64", { primaryKey: true });
@@ -53,9 +54,9 @@ export function sourceWith(query: (request: Query) => object, limit = MAX_ROWS):
   };
 }
 
-export function scanner(source: Source): Reader {
-  const size = new PageSize(source.fields);
-  return (range) => scanRange(source, range, size);
+export function scanner({ fields }: Source): Reader {
+  const size = new PageSize(fields);
+  return (source, range) => scanRange(source, range, size);
 }
 
 /** The keys that a backup saves. */
