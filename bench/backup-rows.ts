@@ -17,18 +17,13 @@ export function throughSdk(client: MilvusClient): Call {
   return (method, request) => ok(promisify(client.channelPool, method, request, CALL_MS));
 }
 
-/** As the engine reads and writes rows: without the SDK's retry interceptor. */
+/** As the engine reads rows: without the SDK's retry interceptor, and without decoding the vectors. */
 export function throughGrpc(client: MilvusClient): Call {
   return (method, request) => ok(rpc(client, method, request, CALL_MS) as never);
 }
 
 /** Creates a collection, inserts the same page of random vectors again and again, and waits until the rows are flushed. */
-export async function insertLoop(
-  client: MilvusClient,
-  collection_name: string,
-  rows: number,
-  call = throughGrpc(client),
-): Promise<void> {
+export async function insertLoop(client: MilvusClient, collection_name: string, rows: number): Promise<void> {
   const fields = [
     { name: "id", data_type: DataType.Int64, is_primary_key: true, autoID: false },
     { name: "v", data_type: DataType.FloatVector, dim: DIM },
@@ -41,7 +36,7 @@ export async function insertLoop(
       { type: "Int64", field_name: "id", scalars: { long_data: { data: ids } } },
       { type: "FloatVector", field_name: "v", vectors: { dim: DIM, float_vector: { data } } },
     ];
-    return call("Insert", { collection_name, num_rows: PAGE, fields_data });
+    return throughSdk(client)("Insert", { collection_name, num_rows: PAGE, fields_data });
   });
   await ok(client.flushSync({ collection_names: [collection_name] }));
 }

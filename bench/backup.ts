@@ -18,7 +18,7 @@ async function timed<T>(work: () => Promise<T>): Promise<[number, T]> {
 
 async function measure(worker: RealWorker, client: MilvusClient, rows: number): Promise<void> {
   const name = `rows_${rows}`;
-  const [inserts] = await timed(() => insertLoop(client, name, rows, throughSdk(client)));
+  const [inserts] = await timed(() => insertLoop(client, name, rows));
   await load(client, name);
   const [queries] = await timed(() => queryLoop(throughSdk(client), name, rows));
   const [rawQueries] = await timed(() => queryLoop(throughGrpc(client), name, rows));
@@ -28,7 +28,7 @@ async function measure(worker: RealWorker, client: MilvusClient, rows: number): 
   if (saved !== rows || sourceRows !== rows) throw new Error(`saved ${saved} of ${sourceRows} rows`);
   const what = `back up and check ${rows} x ${DIM}d`;
   report(what, backup, "query loop of the SDK", queries, `peak RSS ${worker.peakMib} MiB`);
-  report(what, backup, "query loop without the SDK's interceptor", rawQueries);
+  report(what, backup, "query loop that decodes no vector", rawQueries);
 
   const [restore] = await timed(() => worker.restore(manifest, { load: false }));
   const note = `peak RSS ${worker.peakMib} MiB`;

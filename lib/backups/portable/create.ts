@@ -2,7 +2,7 @@ import type { CollectionEntry, FieldEntry, FunctionEntry, IndexEntry } from "../
 import { pairsOf, type MilvusCalls } from "./calls";
 import { knowsIndex } from "./fit";
 import { fullName, where, type CollectionName } from "./names";
-import { encodeMessage } from "./rpc";
+import { encodeMessage } from "./protocol";
 import { memberName } from "./structs";
 import { scalarOf } from "./types";
 

@@ -1,13 +1,6 @@
-import { type CallOptions, InterceptingCall, type Interceptor } from "@grpc/grpc-js";
+import { InterceptingCall, type Interceptor } from "@grpc/grpc-js";
 import { getRetryInterceptor, type MilvusClient } from "@zilliz/milvus2-sdk-node";
-import definitions from "@zilliz/milvus2-sdk-node/dist/milvus/proto-json/milvus";
-import { type INamespace, Root } from "protobufjs";
-
-type Method = (
-  request: object,
-  options: CallOptions,
-  done: (error: Error | null, reply: object) => void,
-) => void;
+import { methodOf } from "./protocol";
 
 /**
  * These skip the SDK's retry interceptor. It would repeat an insert that may have succeeded, and it converts every message to JSON for its
@@ -31,8 +24,8 @@ export async function rpc(
   try {
     return await new Promise((resolve, reject) => {
       const options = { deadline: new Date(Date.now() + timeoutMs), interceptors };
-      (stub as unknown as Record<string, Method>)[method]!(request, options, (error, reply) =>
-        error ? reject(error) : resolve(reply),
+      stub.makeUnaryRequest(...methodOf(method), request, options, (error, reply) =>
+        error ? reject(error) : resolve(reply!),
       );
     });
   } finally {
@@ -50,13 +43,4 @@ function headers(client: MilvusClient, database: string | undefined): Intercepto
         next(metadata, listener);
       },
     });
-}
-
-let root: Root | undefined;
-
-/** Encodes a message that Milvus' requests carry as bytes. */
-export function encodeMessage(name: string, value: object): Uint8Array {
-  root ??= Root.fromJSON(definitions as INamespace);
-  const type = root.lookupType(`milvus.proto.${name}`);
-  return type.encode(type.fromObject(value)).finish();
 }

@@ -3,7 +3,7 @@ import { pairsOf } from "./calls";
 import { oneOf, type Key } from "./keys";
 import { fullName } from "./names";
 import { readRequest, type Source } from "./query";
-import { encodeMessage } from "./rpc";
+import { encodeMessage } from "./protocol";
 
 /** A search for a row's own vector must find the row among so many. */
 const NEAREST = 10;

@@ -187,10 +187,7 @@ function vectors(field: FieldEntry, from: FieldData["vectors"]): Uint8Array[] {
   const { wire } = VECTORS[field.type]!;
   const sent = from?.[wire];
   if (!sent) return [];
-  const bytes =
-    wire === "float_vector"
-      ? new Uint8Array(Float32Array.from((sent as { data: number[] }).data).buffer)
-      : (sent as Uint8Array);
+  const bytes = wire === "float_vector" ? (sent as { data: Uint8Array }).data : (sent as Uint8Array);
   const each = vectorBytes(field);
   if (bytes.length % each !== 0) throw new Error(`Milvus sent vectors of ${field.name} of another length`);
   return Array.from({ length: bytes.length / each }, (_, i) => bytes.subarray(i * each, (i + 1) * each));
@@ -208,13 +205,7 @@ function vectorField(field: FieldEntry, values: readonly Uint8Array[]): Record<s
   }
   const { wire } = VECTORS[field.type]!;
   const all = Buffer.concat(values);
-  return { dim, [wire]: wire === "float_vector" ? { data: floats(all) } : all };
-}
-
-/** A plain array: the encoder of Milvus' messages takes no typed one. */
-function floats(bytes: Uint8Array): number[] {
-  const aligned = bytes.byteOffset % 4 === 0 ? bytes : new Uint8Array(bytes);
-  return Array.from(new Float32Array(aligned.buffer, aligned.byteOffset, aligned.length / 4));
+  return { dim, [wire]: wire === "float_vector" ? { data: all } : all };
 }
 
 function sparseDimension(vector: Uint8Array): number {

@@ -7,28 +7,33 @@ type Handler = (request: never) => object;
 /** An error of the connection to Milvus, not of Milvus itself. */
 export class Broken extends Error {}
 
-/** Calls that are answered by these functions, which have the names of Milvus' protocol. */
+/** A client whose calls are handled by these functions, which have the names of Milvus' protocol. */
+export function clientOf<Request = Record<string, string>>(
+  handlers: Readonly<Record<string, (request: Request) => object>>,
+): MilvusClient {
+  const stub = {
+    makeUnaryRequest: (path: string, ...[, , request, , done]: [unknown, unknown, never, unknown, Done]) =>
+      served(handlers[path.split("/").at(-1)!]!, request, done),
+  };
+  const channelPool = { acquire: async () => stub, release: () => undefined };
+  return { channelPool, closeConnection: async () => undefined } as unknown as MilvusClient;
+}
+
 export function callsTo(
   handlers: Readonly<Record<string, Handler>>,
   signal = new AbortController().signal,
 ): MilvusCalls {
-  const stub = Object.fromEntries(
-    Object.entries(handlers).map(([method, handler]) => [method, served(handler)]),
-  );
-  const channelPool = { acquire: async () => stub, release: () => undefined };
-  return new MilvusCalls({ channelPool } as unknown as MilvusClient, signal);
+  return new MilvusCalls(clientOf(handlers), signal);
 }
 
 type Done = (error?: Error, reply?: object) => void;
 
-function served(handler: Handler): (request: never, options: unknown, done: Done) => void {
-  return (request, _options, done) => {
-    try {
-      done(undefined, { status: { error_code: "Success" }, ...handler(request) });
-    } catch (error) {
-      done(error as Error);
-    }
-  };
+function served(handler: Handler, request: never, done: Done): void {
+  try {
+    done(undefined, { status: { error_code: "Success" }, ...handler(request) });
+  } catch (error) {
+    done(error as Error);
+  }
 }
 
 export const refusal = (error_code: string, reason: string) => ({ status: { error_code, reason } });

@@ -1,4 +1,3 @@
-import type { MilvusClient } from "@zilliz/milvus2-sdk-node";
 import { parse } from "yaml";
 import { once, type BackupTarget } from "../../../lib/backups/target";
 import type { JobContainer, JobContainers } from "../../../lib/docker/interface";
@@ -150,20 +149,4 @@ function stopped(signal: AbortSignal): Promise<never> {
     if (signal.aborted) reject(signal.reason as Error);
     signal.addEventListener("abort", () => reject(signal.reason as Error));
   });
-}
-
-type Answer = (request: Record<string, string>) => object;
-
-/** A client whose calls are answered by these functions, which have the names of Milvus' protocol. */
-export function clientOf(answers: Readonly<Record<string, Answer>>): MilvusClient {
-  type Done = (error?: Error, reply?: object) => void;
-  const stub = Object.fromEntries(
-    Object.entries(answers).map(([method, answer]) => [
-      method,
-      (request: Record<string, string>, _: unknown, done: Done) =>
-        done(undefined, { status: { error_code: "Success" }, ...answer(request) }),
-    ]),
-  );
-  const channelPool = { acquire: async () => stub, release: () => undefined };
-  return { channelPool, closeConnection: async () => undefined } as unknown as MilvusClient;
 }

@@ -60,6 +60,7 @@ async function roundTrip(field: Row, value: (id: number) => unknown, indexed: st
 }
 
 test.each<[string, Row, (id: number) => unknown, string[]]>([
+  ["float vectors", VECTOR, halves, ["f"]],
   ["float16 vectors", { ...VECTOR, data_type: DataType.Float16Vector }, halves, ["f"]],
   ["bfloat16 vectors", { ...VECTOR, data_type: DataType.BFloat16Vector }, halves, ["f"]],
   ["int8 vectors", { ...VECTOR, data_type: DataType.Int8Vector }, (id) => [id, -128, 127, 0], ["f"]],

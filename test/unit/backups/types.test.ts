@@ -41,6 +41,7 @@ const array = (elementType: string, wire: string, data: unknown[][]) => ({
   },
 });
 const bytes = (...all: number[]) => Buffer.from(all);
+const floats = (...all: number[]) => Buffer.from(new Float32Array(all).buffer);
 const text = (value: string) => Buffer.from(value);
 
 const LONGS = ["9223372036854775807", "-9223372036854775808", "0"];
@@ -60,7 +61,7 @@ const cases: [string, { field: FieldEntry; data: FieldData }][] = [
   ["Array of Int64", array("Int64", "long_data", [LONGS, [], ["1"]])],
   ["Array of Double", array("Double", "double_data", [[0.5], [1.5, 2.5], []])],
   ["Array of VarChar", array("VarChar", "string_data", [["", "é"], [], ["x"]])],
-  ["FloatVector", vector("FloatVector", "float_vector", 2, { data: [1, -2, 0.5, 3, 0, 1e10] })],
+  ["FloatVector", vector("FloatVector", "float_vector", 2, { data: floats(1, -2, 0.5, 3, 0, 1e10) })],
   ["BinaryVector", vector("BinaryVector", "binary_vector", 16, bytes(1, 2, 255, 0, 7, 8))],
   ["Float16Vector", vector("Float16Vector", "float16_vector", 2, bytes(...Array(12).keys()))],
   ["BFloat16Vector", vector("BFloat16Vector", "bfloat16_vector", 2, bytes(...Array(12).keys()))],
@@ -123,7 +124,7 @@ test.each([
 
 test("a struct's vectors keep their rows, also the empty ones", async () => {
   const of = field("ArrayOfVector", { elementType: "FloatVector", params: { dim: "2" } });
-  const data = [[], [1, 2, 3, 4], [5, 6]].map((floats) => ({ dim: 2, float_vector: { data: floats } }));
+  const data = [[], [1, 2, 3, 4], [5, 6]].map((row) => ({ dim: 2, float_vector: { data: floats(...row) } }));
   const vectors = { dim: 2, vector_array: { dim: 2, data, element_type: "FloatVector" } };
   expect((await kept(of, { type: of.type, field_name: "f", vectors })).vectors).toEqual(vectors);
 });

@@ -1,4 +1,5 @@
-import { MilvusBackupStandin, clientOf, type StandinCollection } from "../backups/milvus-backup-standin";
+import { clientOf } from "../backups/fake-server";
+import { MilvusBackupStandin, type StandinCollection } from "../backups/milvus-backup-standin";
 import type { Peers } from "./peers-support";
 
 /** A fake Milvus with collections, which answers what the engine milvus-backup asks. */
