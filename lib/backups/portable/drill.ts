@@ -49,7 +49,7 @@ export function drillData(ctx: EngineContext, drill: Drill): Promise<DrillReport
         if (unindexed(entry).length > 0) continue;
         const copy = { ...entry, database };
         await load(calls, copy, 1, { load_fields: fieldsToLoad(entry) });
-        await samples.add(entry, sourceOf(connections, copy, (await calls.now()).tso), restored[0]!.newKeys);
+        await samples.add(entry, sourceOf(connections, copy), restored[0]!.newKeys);
       }
       const { compared, searches, findings } = samples;
       const rows = all.reduce((sum, c) => sum + c.rows, 0);

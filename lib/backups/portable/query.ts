@@ -42,7 +42,7 @@ export interface Source extends CollectionName, Connections {
 export function sourceOf(
   connections: Connections,
   c: CollectionName & Parameters<typeof columnsOf>[0],
-  from: string,
+  from?: string,
 ): Source {
   const { database, name } = c;
   const key = c.fields.find(({ primaryKey }) => primaryKey)!;
