@@ -7,6 +7,7 @@ import { scanRange } from "../../lib/backups/portable/scan";
 import { restoreExport } from "../../lib/cli/backups/elsewhere";
 import { inDirectory } from "../../lib/cli/backups/source";
 import { Engine, ID, ok, RESTORE, rows, TEXT, VECTOR, type Row } from "../support/engine";
+import { eventually } from "../support/eventually";
 import { MilvusLite } from "../support/milvus-lite";
 import { scanUntilShortPage } from "../support/paging-bug";
 import { Random } from "../support/random";
@@ -282,7 +283,7 @@ describe("a restore", () => {
 
 describe("a drill raises no false alarm", () => {
   const random = new Random(1);
-  const scattered = rows(3_000, () => ({ v: Array.from({ length: 64 }, () => random.next()) }));
+  const scattered = rows(6_000, () => ({ v: Array.from({ length: 64 }, () => random.next() - 0.5) }));
   const wide = [ID, { ...VECTOR, dim: 64 }];
   const CASES: [string, object[], Row[], object | undefined][] = [
     ["key_name", [{ ...ID, name: "pk" }, VECTOR], rows(300).map(({ id, v }) => ({ pk: id, v })), undefined],
@@ -291,7 +292,7 @@ describe("a drill raises no false alarm", () => {
       "hnsw",
       wide,
       scattered,
-      { index_type: "HNSW", metric_type: "COSINE", params: { M: 4, efConstruction: 8 } },
+      { index_type: "HNSW", metric_type: "COSINE", params: { M: 4, efConstruction: 16 } },
     ],
     [
       "ivf_pq",
@@ -304,8 +305,26 @@ describe("a drill raises no false alarm", () => {
     Promise.all(CASES.map(([name, fields, data, index]) => milvus.create(name, fields, data, { index }))),
   );
 
+  /** Holds the drill's samples back until Milvus has loaded the index. Before that, a search is exact. */
+  function onceIndexed(collectionName: string): FolderTarget {
+    const [target, dbName] = [new FolderTarget(milvus.dir), "milvus_onprem_drill_0123456789_1"];
+    const isIndexed = async (): Promise<boolean> => {
+      const { infos } = await milvus.client.getQuerySegmentInfo({ dbName, collectionName });
+      return infos.length > 0 && infos.every(({ indexID }) => Number(indexID) > 0);
+    };
+    const isApproximate = CASES.some(([name, , , index]) => name === collectionName && index);
+    target.get = async function* (path) {
+      if (isApproximate && milvus.log.some((line) => line.startsWith(`${dbName}/${collectionName}: `)))
+        await eventually("the index is loaded", 90_000, isIndexed);
+      yield* milvus.ctx.target.get(path, milvus.ctx.signal);
+    };
+    return target;
+  }
+
   test.each(CASES.map(([name]) => name))("for %s", async (name) => {
-    const { findings, searches } = await milvus.drill(await milvus.backup(name));
+    const { findings, searches } = await milvus.drill(await milvus.backup(name), {
+      target: onceIndexed(name),
+    });
     expect(findings).toEqual([]);
     expect(searches).toBeGreaterThanOrEqual(4);
   });

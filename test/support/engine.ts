@@ -82,8 +82,8 @@ export class Engine {
     return restoreData({ ...this.ctx, ...ctx }, { ...RESTORE, manifest, prefix: manifest.name, ...o });
   }
 
-  drill(manifest: PortableBackup) {
-    return drillData(this.ctx, { manifest, prefix: manifest.name, mark: "0123456789_1" });
+  drill(manifest: PortableBackup, ctx: Partial<EngineContext> = {}) {
+    return drillData({ ...this.ctx, ...ctx }, { manifest, prefix: manifest.name, mark: "0123456789_1" });
   }
 
   /** Creates a loaded collection with an index on `v`. */
