@@ -76,10 +76,16 @@ async function writeHistory(
 
 const bySerial = (rows: Row[]): Row[] => rows.sort((a, b) => Number(a.n) - Number(b.n));
 
-describe.each([
-  ["Milvus 2.3.5", () => StandaloneMilvus.start()],
-  ["Milvus Lite", () => MilvusLite.start()],
-])("%s", (_, start) => {
+const SERVERS = { "Milvus 2.3.5": () => StandaloneMilvus.start(), "Milvus Lite": () => MilvusLite.start() };
+/** Milvus 2.3.5 gets slower with each collection that it has dropped, so each batch has a new server. */
+const BATCH = 20;
+const batches = Object.entries(SERVERS).flatMap(([name, start]) =>
+  SEEDS.flatMap((first, i) =>
+    i % BATCH === 0 ? { name, start, first, seeds: SEEDS.slice(i, i + BATCH) } : [],
+  ),
+);
+
+describe.each(batches)("$name from seed $first", ({ start, seeds }) => {
   let server: StandaloneMilvus | MilvusLite;
   let engine: Engine;
   beforeAll(async () => {
@@ -92,7 +98,7 @@ describe.each([
     await server?.stop();
   });
 
-  test.concurrent.each(SEEDS)("restores every value that was written (seed %i)", async (seed) => {
+  test.concurrent.each(seeds)("restores every value that was written (seed %i)", async (seed) => {
     const c = new RandomCollection(seed, server instanceof MilvusLite);
     const [name, copy] = [`seed_${seed}`, `copy_${seed}`];
     await engine.create(name, c.fields, [], c.options);

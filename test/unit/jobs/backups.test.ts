@@ -84,6 +84,7 @@ const entry = (name: string): CollectionEntry => ({
   replicas: 1,
   read: WINDOW,
   rows: 2,
+  sourceRows: 2,
   files: [],
 });
 
@@ -366,10 +367,21 @@ describe("verify-backup", () => {
   const verify = () => new TestJob(peers, verifyBackup, { name: "one" });
   beforeEach(() => create({ name: "one" }).run(peers.elect("peer-1")));
 
-  test("reports an intact backup as complete", async () => {
+  test("reports an intact backup", async () => {
     const job = verify();
     expect(await job.run(peers.elect("peer-1"))).toEqual({ name: "one", files: 0, rows: 4, findings: [] });
-    expect(job.lines).toEqual(['info: "one" is complete: 4 rows in 0 file(s)']);
+    expect(job.lines).toEqual(['info: "one" is intact: 4 rows in 0 file(s)']);
+  });
+
+  test("warns about a backup that wasn't checked against its source", async () => {
+    engine.backup.mockImplementationOnce(async (...args) => {
+      const data = await twoCollections(...args);
+      return { ...data, collections: data.collections.map((c) => ({ ...c, sourceRows: undefined })) };
+    });
+    await create({ name: "old" }).run(peers.elect("peer-1"));
+    const job = new TestJob(peers, verifyBackup, { name: "old" });
+    await job.run(peers.elect("peer-1"));
+    expect(job.lines[0]).toMatch(/^warn: completeness not checked/);
   });
 
   test("names files that were changed or deleted", async () => {
