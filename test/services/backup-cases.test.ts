@@ -19,6 +19,7 @@ jest.mock("../../lib/backups/portable/scan", () => {
   return { ...actual, scanRange: jest.fn(actual.scanRange) };
 });
 
+// Tests with Milvus Lite are not concurrent: it opens collections without a lock.
 let servers: [StandaloneMilvus, MilvusLite];
 let milvus: Engine;
 let lite: Engine;
@@ -104,22 +105,19 @@ describe("a backup", () => {
     expect(await milvus.query("marked", 'id >= ""')).toEqual(data);
   });
 
-  test.concurrent(
-    "warns about the key 2^63-1 if Milvus doesn't return it, and saves it otherwise",
-    async () => {
-      const data = rows(2, (i) => ({ id: ["1", "9223372036854775807"][i] }));
-      for (const engine of [milvus, lite]) await engine.create("largest", [ID, VECTOR], data);
-      const manifest = await milvus.backup("largest");
-      const warning = expect.stringContaining("primary key 9223372036854775807 is not in the backup");
-      expect(milvus.log).toContainEqual(warning);
-      expect(manifest.data.collections).toMatchObject([{ rows: 1, sourceRows: 2 }]);
-      expect((await milvus.restore(manifest, { dryRun: true })).warnings).toEqual([warning]);
-      await lite.restore(await lite.backup("largest"));
-      expect(await lite.query("largest", "id > 0")).toEqual(data);
-    },
-  );
+  test("warns about the key 2^63-1 if Milvus doesn't return it, and saves it otherwise", async () => {
+    const data = rows(2, (i) => ({ id: ["1", "9223372036854775807"][i] }));
+    for (const engine of [milvus, lite]) await engine.create("largest", [ID, VECTOR], data);
+    const manifest = await milvus.backup("largest");
+    const warning = expect.stringContaining("primary key 9223372036854775807 is not in the backup");
+    expect(milvus.log).toContainEqual(warning);
+    expect(manifest.data.collections).toMatchObject([{ rows: 1, sourceRows: 2 }]);
+    expect((await milvus.restore(manifest, { dryRun: true })).warnings).toEqual([warning]);
+    await lite.restore(await lite.backup("largest"));
+    expect(await lite.query("largest", "id > 0")).toEqual(data);
+  });
 
-  test.concurrent("has the rows of a Milvus Lite collection without an index", async () => {
+  test("has the rows of a Milvus Lite collection without an index", async () => {
     await ok(lite.client.createCollection({ collection_name: "bare", fields: [ID, VECTOR] }));
     await lite.insert("bare", rows(5));
     expect((await lite.backup("bare")).data.collections).toMatchObject([{ rows: 5, indexes: [] }]);
@@ -188,7 +186,7 @@ describe("a restore", () => {
     expect(await milvus.count("notes")).toBe(3);
   });
 
-  test.concurrent("brings back a BM25 function", async () => {
+  test("brings back a BM25 function", async () => {
     const fields = [
       ID,
       { ...TEXT, enable_analyzer: true },
@@ -217,7 +215,7 @@ describe("a restore", () => {
     expect(results).toMatchObject([{ id: "1" }]);
   });
 
-  test.concurrent("brings back geometry, timestamps and their defaults", async () => {
+  test("brings back geometry, timestamps and their defaults", async () => {
     const fields = [
       ID,
       VECTOR,
@@ -238,7 +236,7 @@ describe("a restore", () => {
     ]);
   });
 
-  test.concurrent("keeps generated keys where the server takes them", async () => {
+  test("keeps generated keys where the server takes them", async () => {
     await milvus.create(
       "auto",
       [{ ...ID, autoID: true }, VECTOR],
@@ -249,36 +247,33 @@ describe("a restore", () => {
     expect(warnings).toEqual([]);
   });
 
-  test.concurrent.each([1, 2])(
-    "opens a backup of format %i, and says that it wasn't checked",
-    async (format) => {
-      const fixtures = join(__dirname, "../fixtures/backups");
-      const [folder, name] = [join(fixtures, `format-${format}`), `films_${format}`];
-      const rename = { films: name };
-      const reports = [
-        await milvus.restore(
-          await inDirectory(folder).manifest(),
-          { rename },
-          { target: new FolderTarget(fixtures) },
-        ),
-        await restoreExport({ address: servers[1].address }, folder, { ...RESTORE, rename }),
-      ];
-      const unchecked = expect.stringContaining("completeness not checked");
-      expect(reports.map(({ warnings }) => warnings)).toEqual([
-        [unchecked],
-        [unchecked, expect.stringContaining("this server has no users and roles")],
-      ]);
-      const written = rows(100, (id) => ({
-        id: String(id),
-        text: `\ufefffilm ${id}`,
-        info: { year: 1900 + id },
-      }));
-      for (const engine of [milvus, lite])
-        expect((await engine.query(name, "id >= 0")).sort((a, b) => Number(a.id) - Number(b.id))).toEqual(
-          written,
-        );
-    },
-  );
+  test.each([1, 2])("opens a backup of format %i, and says that it wasn't checked", async (format) => {
+    const fixtures = join(__dirname, "../fixtures/backups");
+    const [folder, name] = [join(fixtures, `format-${format}`), `films_${format}`];
+    const rename = { films: name };
+    const reports = [
+      await milvus.restore(
+        await inDirectory(folder).manifest(),
+        { rename },
+        { target: new FolderTarget(fixtures) },
+      ),
+      await restoreExport({ address: servers[1].address }, folder, { ...RESTORE, rename }),
+    ];
+    const unchecked = expect.stringContaining("completeness not checked");
+    expect(reports.map(({ warnings }) => warnings)).toEqual([
+      [unchecked],
+      [unchecked, expect.stringContaining("this server has no users and roles")],
+    ]);
+    const written = rows(100, (id) => ({
+      id: String(id),
+      text: `\ufefffilm ${id}`,
+      info: { year: 1900 + id },
+    }));
+    for (const engine of [milvus, lite])
+      expect((await engine.query(name, "id >= 0")).sort((a, b) => Number(a.id) - Number(b.id))).toEqual(
+        written,
+      );
+  });
 });
 
 describe("a drill raises no false alarm", () => {

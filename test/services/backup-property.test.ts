@@ -85,7 +85,7 @@ const batches = Object.entries(SERVERS).flatMap(([name, start]) =>
   ),
 );
 
-describe.each(batches)("$name from seed $first", ({ start, seeds }) => {
+describe.each(batches)("$name from seed $first", ({ name: kind, start, seeds }) => {
   let server: StandaloneMilvus | MilvusLite;
   let engine: Engine;
   beforeAll(async () => {
@@ -98,7 +98,9 @@ describe.each(batches)("$name from seed $first", ({ start, seeds }) => {
     await server?.stop();
   });
 
-  test.concurrent.each(seeds)("restores every value that was written (seed %i)", async (seed) => {
+  // Milvus Lite opens collections without a lock, so it can only serve one application at a time.
+  const each = (kind === "Milvus Lite" ? test : test.concurrent).each(seeds);
+  each("restores every value that was written (seed %i)", async (seed) => {
     const c = new RandomCollection(seed, server instanceof MilvusLite);
     const [name, copy] = [`seed_${seed}`, `copy_${seed}`];
     await engine.create(name, c.fields, [], c.options);

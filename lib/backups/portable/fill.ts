@@ -10,7 +10,7 @@ import { fullName, where, type CollectionName } from "./names";
 import { splitPage, type Page } from "./page";
 import { readParquet } from "./parquet";
 import { keysOf } from "./query";
-import { keepsAutoIds } from "./release";
+import { isLite, keepsAutoIds } from "./release";
 import { fieldsData } from "./structs";
 import { columnsOf } from "./types";
 import { fetchFile } from "./verify";
@@ -39,9 +39,11 @@ export async function fill(
 ): Promise<{ newKeys: boolean }> {
   await createLike(calls, entry, to);
   const fields = columnsOf(entry);
+  // Concurrent writes to one collection are unsafe in Milvus Lite (3.2.2, adapter/grpc/server.py).
+  const writers = isLite(version) ? 1 : WRITERS;
   let rows = 0;
   const insertAll = (newKeys: boolean): Promise<void> =>
-    eachOf(entry.files, WRITERS, ctx.signal, async (file, signal) => {
+    eachOf(entry.files, writers, ctx.signal, async (file, signal) => {
       const content = await fetchFile(ctx.target, o.prefix, file, signal);
       for await (const group of readParquet(fields, content))
         for (const page of splitPage(group)) {
