@@ -1,17 +1,18 @@
 import type { MinioSpec } from "../cluster/pool";
 import type { ClusterSecrets } from "../cluster/secrets";
 import type { Http } from "../util/http";
-import { until } from "../util/wait";
-import { isUnknownSigner, MinioClient, type MinioCredentials, problemIn, refusal } from "./client";
+import {
+  ADMIN,
+  isUnknownSigner,
+  MinioClient,
+  type MinioCredentials,
+  NEVER,
+  problemIn,
+  refusal,
+} from "./client";
+import { healAll } from "./heal-sequence";
 import { type MinioNode, nodesOf, type ServerInfo } from "./nodes";
 import { bucketPolicy, policyName, samePolicy, type Policy } from "./policy";
-
-const ADMIN = "/minio/admin/v3";
-const HEAL_DEADLINE_MS = 3_600_000;
-/** MinIO only knows the last heal of a path, so the token of an earlier one is invalid (RELEASE.2025-09-07, as it answers). */
-const FORGOTTEN = ["XMinioHealInvalidClientToken", "XMinioHealNoSuchProcess"];
-/** Go's zero time. */
-const NEVER = "0001-";
 
 /**
  * `serving`: it takes new objects. In every other state it is only read from. MinIO resumes what is `emptying` or has `failed` three
@@ -52,7 +53,7 @@ export class MinioAdapter {
 
   /** `others`: while secrets are being replaced, MinIO may know these instead. */
   constructor(
-    http: Http,
+    private readonly http: Http,
     private readonly spec: MinioSpec,
     secrets: Secrets,
     others: readonly Secrets[] = [],
@@ -75,35 +76,9 @@ export class MinioAdapter {
     );
   }
 
-  /**
-   * Heals every object, and returns when that is finished. `onLook` is called at each check. Throws if somebody else starts another heal,
-   * because MinIO then doesn't know whether this one has finished.
-   */
-  async heal(via: string, signal: AbortSignal, onLook: () => void = () => undefined): Promise<void> {
-    const path = `${ADMIN}/heal/`;
-    // As `mc admin heal --recursive`. With scanMode 1 it checks which objects are there, but doesn't read every byte.
-    const options = { recursive: true, dryRun: false, remove: false, recreate: false, scanMode: 1 };
-    const started = await this.root.call(via, { method: "POST", path, body: JSON.stringify(options) });
-    const { clientToken } = JSON.parse(started) as { clientToken: string };
-    const request = {
-      method: "POST",
-      path: `${path}?clientToken=${encodeURIComponent(clientToken)}`,
-    } as const;
-    let forgotten: Error | undefined;
-    const finished = async (): Promise<string | undefined> => {
-      onLook();
-      const answer = await this.root.send(via, request);
-      if (answer.status !== 200) {
-        const problem = refusal(via, request, answer);
-        if (!FORGOTTEN.includes(problemIn(answer.body).code)) throw problem;
-        forgotten = problem;
-        return undefined;
-      }
-      const { Summary } = JSON.parse(answer.body) as { Summary: string };
-      return Summary === "finished" ? undefined : Summary;
-    };
-    await until(finished, { what: "heal", deadlineMs: HEAL_DEADLINE_MS, everyMs: 2_000, signal });
-    if (forgotten) throw forgotten;
+  /** See healAll. */
+  heal(via: string, signal: AbortSignal, onPoll?: () => void): Promise<void> {
+    return healAll({ http: this.http, root: this.root, via, signal, onPoll });
   }
 
   /** Status of the pools that MinIO runs with, in their order. A pool's first node has the newest. */

@@ -20,6 +20,10 @@ export interface MinioRequest {
   readonly timeoutMs?: number;
 }
 
+export const ADMIN = "/minio/admin/v3";
+/** How Go's zero time begins in JSON. */
+export const NEVER = "0001-";
+
 /** MinIO's default region. */
 const REGION = "us-east-1";
 

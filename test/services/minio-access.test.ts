@@ -1,6 +1,6 @@
 /** The permissions of Milvus' user in a real MinIO with two pools. */
 import { MinioAdapter } from "../../lib/minio/adapter";
-import { MinioClient, type MinioRequest, problemIn } from "../../lib/minio/client";
+import { ADMIN, MinioClient, type MinioRequest, problemIn } from "../../lib/minio/client";
 import { totalCapacity } from "../../lib/minio/nodes";
 import { bucketPolicy } from "../../lib/minio/policy";
 import type { ClusterSecrets } from "../../lib/cluster/secrets";
@@ -169,4 +169,34 @@ test("reports the nodes of both pools and their usable size; a heal of them ends
   expect(raw).toBeGreaterThan(1e9);
   expect(used + available).toBeLessThanOrEqual(raw);
   await admin.heal(A, AbortSignal.timeout(60_000));
+});
+
+test("a heal repairs objects although somebody's dry run is in progress", async () => {
+  await root.call(A, { method: "PUT", path: "/healed" });
+  // MinIO pauses a heal at 1,000 unread results, so the dry run stays in progress.
+  for (let batch = 0; batch < 22; batch++) {
+    const paths = Array.from({ length: 50 }, (_, i) => `/healed/o-${batch}-${i}`);
+    await Promise.all(paths.map((path) => root.call(A, { method: "PUT", path, body: "x" })));
+  }
+  const [object] = await minio.on(B, "healed");
+  await minio.loseShard(B, "healed", object!);
+  const dryRun = {
+    method: "POST",
+    path: `${ADMIN}/heal/`,
+    body: '{"recursive":true,"dryRun":true}',
+  } as const;
+  const started = await root.call(A, dryRun);
+  await eventually("MinIO hands out the dry run's token", 30_000, async () => {
+    const again = await root.call(A, dryRun);
+    return JSON.parse(again).clientToken === JSON.parse(started).clientToken;
+  });
+  expect(await minio.on(B, "healed")).not.toContain(object);
+  await access().heal(A, AbortSignal.timeout(120_000));
+  expect(await minio.on(B, "healed")).toContain(object);
+});
+
+test("a daemon runs one heal at a time", async () => {
+  const first = access().heal(A, AbortSignal.timeout(120_000));
+  await expect(access().heal(A, AbortSignal.timeout(120_000))).rejects.toThrow("already healing");
+  await first;
 });

@@ -79,6 +79,11 @@ export class MinioPools {
     return found.split("\n").filter((name) => name !== "");
   }
 
+  /** Deletes the shards of a bucket's object on the first drive of a peer, as if the drive had been offline when it was written. */
+  async loseShard(peer: string, bucket: string, object: string): Promise<void> {
+    await docker("exec", this.container(peer), "rm", "-r", `/drives/drive1/${bucket}/${object}`);
+  }
+
   private container(peer: string): string {
     return `${this.network}-${peer}`;
   }

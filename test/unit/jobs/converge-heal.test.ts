@@ -86,6 +86,16 @@ test("starts its heal again if another one has replaced it", async () => {
   expect(told).toEqual([expect.stringContaining("XMinioHealInvalidClientToken")]);
 });
 
+test.each([
+  ["has failed", { Summary: "stopped", Detail: "drive not found" }, "the heal failed: drive not found"],
+  ["was lost in a restart", { Summary: "finished", StartTime: "0001-01-01T00:00:00Z" }, "was interrupted"],
+])("starts its heal again if it %s", async (_, status, reason) => {
+  const ended = { status: 200, body: JSON.stringify(status) };
+  const { asked, told } = await run(info(), started, ended, info(), started, finished);
+  expect(asked).toEqual(["info", "heal/", "heal/?clientToken", "info", "heal/", "heal/?clientToken"]);
+  expect(told).toEqual([expect.stringContaining(reason)]);
+});
+
 test("can be cancelled while MinIO heals", async () => {
   const running = { status: 200, body: JSON.stringify({ Summary: "running" }) };
   const cancelled = (left: number): Error | undefined => (left === 1 ? new Error("cancelled") : undefined);

@@ -30,7 +30,7 @@ function minioAnswers(answers: FakeHost["answers"]): void {
   for (const { address } of peers.spec.peers) {
     const at = `https://${address}:9000/minio/admin/v3`;
     answers.set(`${at}/info`, { status: 200, body: JSON.stringify({ servers }) });
-    answers.set(`${at}/heal/`, { status: 200, body: JSON.stringify({ clientToken: "t" }) });
+    answers.set(`${at}/heal/?forceStart=true`, { status: 200, body: JSON.stringify({ clientToken: "t" }) });
     answers.set(`${at}/heal/?clientToken=t`, { status: 200, body: JSON.stringify({ Summary: "finished" }) });
   }
 }

@@ -72,8 +72,8 @@ export const heal: ChangeExecutor = {
 };
 
 /**
- * Waits until the drives of some peers are online and MinIO has rebuilt every object. A daemon that saw the drives come up may have started
- * a heal already: MinIO then refuses a second one until the first has ended.
+ * Waits until the drives of some peers are online and MinIO has rebuilt every object. If this daemon is already healing, the
+ * attempt fails and is retried.
  */
 export async function healDrives(ctx: ChangeContext, peers: readonly string[]): Promise<void> {
   const { identity, adapters, params, signal } = ctx;
