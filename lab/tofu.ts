@@ -5,14 +5,14 @@ import { ROOT } from "./paths";
 import { stage } from "./progress";
 import { run } from "./run";
 
-const VERSION = "1.12.6";
+const VERSION = "1.11.5";
 const PROGRAM = join(ROOT, ".cache/tools", `tofu-${VERSION}`, "tofu");
 
-/** Path of OpenTofu. The first call compiles it, which takes minutes. */
+/** Path of OpenTofu. The first call installs it. */
 export async function openTofu(): Promise<string> {
   await withLock("tofu", async () => {
     if (existsSync(PROGRAM)) return;
-    await stage(`OpenTofu ${VERSION} compiled`, () =>
+    await stage(`OpenTofu ${VERSION} installed`, () =>
       run("bash", [join(ROOT, "lab/tofu.sh"), VERSION, PROGRAM], { timeoutMs: 30 * 60_000 }),
     );
   });

@@ -5,8 +5,9 @@ import defaults from "../../lib/cluster/families/images.json";
 const versions = {
   DEBIAN_SUITE: "bookworm",
   ETCD_VERSION: defaults.etcd.tag,
+  /** Only compiled on a machine without micromamba. */
   MINIO_VERSION: "v0.0.0-20250907161309-07c3a429bfed",
-  NODE_VERSION: "24.24.0",
+  NODE_VERSION: "24.16.0",
   PULSAR_VERSION: defaults.pulsar.tag,
   MAVEN_VERSION: "3.9.9",
   GRPC_TOOLS_VERSION: "1.85.1",
@@ -96,27 +97,27 @@ const etcdOf = (name: string, version: string): Recipe => ({
 
 const etcd = etcdOf("etcd", versions.ETCD_VERSION);
 
-/** Upstream MinIO, which reports the given program name and release. */
-const minioAs = (program: "minio" | "silo", release: string): Recipe => ({
+/** Upstream MinIO under the given program name: a release from conda-forge, or a build from source that reports `release`. */
+const minioAs = (program: "minio" | "silo", release: string, conda: string): Recipe => ({
   name: program,
   folder: "minio",
   base,
-  env: { PROGRAM: program, RELEASE: release, ...pick("MINIO_VERSION") },
+  env: { PROGRAM: program, RELEASE: release, CONDA_VERSION: conda, ...pick("MINIO_VERSION") },
   heavy: true,
 });
 
-/** A STAND-IN: the Go module proxy doesn't serve Silo, so this is upstream MinIO under the names of Silo's image, program and release. */
+/** A STAND-IN: no package registry has Silo, so this is upstream MinIO under the names of Silo's image and program. */
 const silo: Recipe = {
-  ...minioAs("silo", defaults.minio.tag),
+  ...minioAs("silo", defaults.minio.tag, "2025.01.20.14.49.07"),
   published: [`pgsty/silo:${defaults.minio.tag}`],
   official: `pgsty/silo:${defaults.minio.tag}`,
 };
 
-/** Images of clusters of release 0.1.0, for tests that upgrade them. MinIO's own image can't be pulled any more. */
+/** Images of clusters of release 0.1.0, for tests that upgrade them. MinIO's own image can't be pulled any more, so an older release than Silo's stand-in has its name. */
 const EARLIER: readonly Recipe[] = [
   etcdOf("etcd-earlier", "v3.5.21"),
   {
-    ...minioAs("minio", "RELEASE.2025-09-07T16-13-09Z"),
+    ...minioAs("minio", "RELEASE.2025-09-07T16-13-09Z", "2024.12.18.13.15.44"),
     published: ["minio/minio:RELEASE.2025-09-07T16-13-09Z"],
   },
 ];

@@ -1,4 +1,6 @@
 # Sourced by recipes that compile Go programs from the Go module proxy.
+. "$(dirname "${BASH_SOURCE[0]}")/../install.sh"
+need_go
 
 # go_copy MODULE VERSION FOLDER: a copy of the module's files that may be changed.
 # Built in such a copy, a module's own replace lines apply; `go install` refuses those.

@@ -1,4 +1,7 @@
 set -euo pipefail
+. "$LAB_IMAGES/../install.sh"
+have mvn || apt_install maven
+have jlink && at_least 17 "$(jlink --version 2>/dev/null | tail -1)" || apt_install openjdk-17-jdk-headless || apt_install default-jdk-headless
 
 # Maven 3.8 resolves this tree for ever; 3.9's breadth-first collector needs seconds. The old one fetches the new one.
 mkdir -p maven
