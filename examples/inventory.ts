@@ -17,12 +17,13 @@ interface Inventory {
   readonly onDestroy?: MilvusClusterProps["onDestroy"];
   /** For the examples external-s3 and backups. */
   readonly s3?: Pick<S3BackupTargetProps, "endpoint" | "bucket" | "caPem">;
-  /** For the example virtual-ip. */
+  /** For the examples with a virtual IP. */
   readonly virtualIp?: string;
 }
 
 const file = process.env.MILVUS_ONPREM_INVENTORY;
-const inventory: Inventory = file === undefined ? example : JSON.parse(readFileSync(file, "utf8"));
+const inventory: Inventory =
+  file === undefined ? example : JSON.parse(new TextDecoder().decode(readFileSync(file)));
 
 /** Settings that depend on where the cluster runs. */
 export const settings: Omit<MilvusClusterProps, "version"> = {
@@ -37,7 +38,8 @@ export const settings: Omit<MilvusClusterProps, "version"> = {
 export const s3 = inventory.s3 ?? { endpoint: "https://s3.eu-central-1.amazonaws.com", bucket: "my-vectors" };
 
 /** An address that no machine has, in the network of the VMs. */
-export const virtualIp = inventory.virtualIp ?? "10.0.0.10/24";
+export const givenVirtualIp = inventory.virtualIp;
+export const virtualIp = givenVirtualIp ?? "10.0.0.10/24";
 
 /** A list of exactly N elements. */
 type Several<T, N extends number, Found extends T[] = []> = Found["length"] extends N

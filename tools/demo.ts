@@ -1,22 +1,41 @@
-/** `npm run demo` starts a lab with three VMs, and deploys examples/three-peers to it with `cdktf deploy`. */
-import { rmSync } from "node:fs";
+/** `npm run demo` starts a lab with three VMs, and deploys examples/three-peers to it with `cdktf deploy`. Standard error is the log. */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { ensureRegistry } from "../lab/registry";
+import { run as captured } from "../lab/run";
 import { dataCentre, type DataCentre } from "./data-centre";
+import { searchColours } from "./demo-search";
 import { bin, must, ROOT, run } from "./exec";
 import { stage } from "./stage";
 
 const EXAMPLE = join(ROOT, "examples/three-peers");
+const STACK = join(EXAMPLE, "cdktf.out/stacks/three-peers");
 
 async function main(): Promise<void> {
-  const centre = await stage("lab: three VMs, a registry, every image", () => dataCentre({ name: "demo" }));
+  await stage("images (some minutes, the first time)", () => ensureRegistry(["2.3.5"]));
+  const centre = await stage("three VMs", () => dataCentre({ name: "demo" }));
+  addVirtualIp(centre);
   const env = { ...centre.env, CI: "1" }; // plain lines instead of a spinner
   // If the stand-in for hashicorp/null was rebuilt, Terraform would refuse its old hash.
-  rmSync(join(EXAMPLE, "cdktf.out/stacks/three-peers/.terraform.lock.hcl"), { force: true });
-  await stage("cdktf deploy: from TypeScript to a running cluster, with a smoke test", () =>
-    must(bin("cdktf"), ["deploy", "--auto-approve"], { cwd: EXAMPLE, env }),
+  rmSync(join(STACK, ".terraform.lock.hcl"), { force: true });
+  await stage("cdktf deploy: from TypeScript to a running cluster", () =>
+    must(bin("cdktf"), ["deploy", "--auto-approve"], { cwd: EXAMPLE, env, toStderr: true }),
   );
-  await stage("milvus-onprem status", () => status(centre));
-  console.log(howToGoOn(centre));
+  const output = async (name: string): Promise<string> =>
+    (await captured("terraform", ["output", "-raw", name], { cwd: STACK, env })).trim();
+  const [endpoint, password] = await Promise.all([output("endpoint"), output("rootPassword")]);
+  await status(centre);
+  console.log(`\nA search through ${endpoint}, ${await searchColours(endpoint, password)}`);
+  console.log(howToGoOn(centre, endpoint));
+}
+
+/** VMs of a lab begin at .11. */
+function addVirtualIp({ inventory, lab }: DataCentre): void {
+  const virtualIp = `${lab.host.address.replace(/\d+$/, "10")}/24`;
+  writeFileSync(
+    inventory,
+    JSON.stringify({ ...JSON.parse(readFileSync(inventory, "utf8")), virtualIp }, null, 2),
+  );
 }
 
 async function status({ lab }: DataCentre): Promise<void> {
@@ -34,8 +53,8 @@ async function status({ lab }: DataCentre): Promise<void> {
     throw new Error(`the cluster is not healthy: milvus-onprem status ended with exit code ${code}`);
 }
 
-const howToGoOn = ({ lab, envFile }: DataCentre): string => `
-The cluster runs. Clients connect to any of ${lab.vms.map((vm) => `${vm.address}:19537`).join(", ")}
+const howToGoOn = ({ envFile }: DataCentre, endpoint: string): string => `
+The cluster runs. Clients connect to its virtual IP, ${endpoint},
 as "root"; its password: terraform -chdir=examples/three-peers/cdktf.out/stacks/three-peers output -raw rootPassword
 
   npm run lab -- ssh 1                    a shell on the first VM; then: milvus-onprem status, milvus-onprem smoke

@@ -6,6 +6,8 @@ export const ROOT = join(__dirname, "..");
 export interface ExecOptions {
   cwd?: string;
   env?: NodeJS.ProcessEnv;
+  /** Sends its standard output to our standard error. */
+  toStderr?: boolean;
 }
 
 /** Runs a program, shows its output, and returns its exit code. */
@@ -14,7 +16,7 @@ export function run(command: string, args: string[], options: ExecOptions = {}):
     const child = spawn(command, args, {
       cwd: options.cwd ?? ROOT,
       env: { ...process.env, ...options.env },
-      stdio: ["ignore", "inherit", "inherit"],
+      stdio: ["ignore", options.toStderr ? process.stderr : "inherit", "inherit"],
     });
     child.on("error", reject);
     child.on("exit", (code, signal) => resolve(code ?? (signal ? 1 : 0)));

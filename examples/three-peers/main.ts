@@ -5,9 +5,10 @@ import {
   Peer,
   PulsarSingleton,
   SmokeTest,
+  VirtualIp,
 } from "cdktf-milvus-onprem";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
-import { settings, vms } from "../inventory";
+import { givenVirtualIp, settings, vms } from "../inventory";
 
 const app = new App();
 const stack = new TerraformStack(app, "three-peers");
@@ -19,6 +20,7 @@ const second = new Peer(cluster, "peer-2", vm2);
 const third = new Peer(cluster, "peer-3", vm3);
 new MinioWidePool(cluster, "storage", { peers: [first, second, third], drivesPerPeer: 4 });
 new PulsarSingleton(cluster, "pulsar", { host: second });
+if (givenVirtualIp) new VirtualIp(cluster, "vip", { address: givenVirtualIp });
 // It adds the provider hashicorp/null to the stack.
 new SmokeTest(cluster, "smoke");
 
