@@ -21,6 +21,7 @@ const project = (displayName) => ({
   // These come as ES modules, which Jest cannot require: they are transformed like our own code.
   transformIgnorePatterns: ["/node_modules/(?!uuid/|hyparquet|age-encryption/|@noble/|@scure/)"],
   testEnvironment: "node",
+  slowTestThreshold: 0, // prints the time of every file
 });
 
 module.exports = {

@@ -2,6 +2,7 @@
  * `npm test` checks the source, and runs unit tests and one real cluster. `--lab` runs the other tests, except for rare ones. `--long` runs
  * everything, with long series of faults. `--only unit,provider` runs only these projects. CI reads the last line.
  */
+import { spawnSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
@@ -26,6 +27,8 @@ interface Part {
   readonly project: string;
   readonly options?: readonly string[];
   readonly before?: () => Promise<void>;
+  /** Why its tests are only counted, as skipped. */
+  readonly skipped?: string;
 }
 
 /** Five times as fast as the TypeScript version that builds and lints. */
@@ -79,7 +82,6 @@ const FAST: readonly Part[] = [
 
 function restParts(long: boolean): readonly Part[] {
   const rare = long ? [] : RARE;
-  if (!long) console.log(`only in npm run test:long: ${rare.join(", ")}`);
   const others = [`--testPathIgnorePatterns=${[CLUSTER, ...SHARING, ...rare].join("|")}`];
   const sharing = SHARING.filter((file) => !rare.includes(file));
   return [
@@ -89,6 +91,11 @@ function restParts(long: boolean): readonly Part[] {
     ...sharing.map((file): Part => ({ project: file.split("/")[1]!, options: [file] })),
     { project: "lab", options: others, before: () => Lab.remove(SHARED) },
     { project: "faults", options: others },
+    ...[...new Set(rare.map((file) => file.split("/")[1]!))].map((project): Part => ({
+      project,
+      options: rare.filter((file) => file.startsWith(`test/${project}/`)),
+      skipped: "npm run test:long runs them",
+    })),
   ];
 }
 
@@ -109,12 +116,16 @@ async function check(title: string, command: string, args: string[]): Promise<To
   return failed(`${title}: ended with ${code}; its output is above`);
 }
 
-async function jestProject({ project, options: own = [] }: Part, long: boolean): Promise<Totals> {
+async function jestProject({ project, options: own = [], skipped }: Part, long: boolean): Promise<Totals> {
   const report = join(REPORTS, `${project}.json`);
   rmSync(report, { force: true });
   // A process that a failed test has left running must not block the end of the run.
   // Paths must come first: after "--selectProjects", Jest would read them as names of projects.
   const options = [...own, "--selectProjects", project, "--json", `--outputFile=${report}`, "--forceExit"];
+  if (skipped) {
+    console.log(`skipped ${own.join(", ")}: ${skipped}`);
+    options.push("--testNamePattern=(?!)");
+  }
   await stage(`${project} tests`, () =>
     // The other projects often wait, so they can use more workers than there are cores.
     run(
@@ -142,9 +153,18 @@ async function equipLab(): Promise<void> {
   await stage("images and pymilvus for the lab", work).catch(() => undefined);
 }
 
-function chosen(lab: boolean, long: boolean): readonly Part[] {
+/** Why this machine can't run the lab. */
+function whyNoLab(): string | undefined {
+  if (process.getuid?.() !== 0) return "the lab needs root";
+  return spawnSync("docker", ["info"], { timeout: 30_000 }).status === 0
+    ? undefined
+    : "the lab needs a running Docker engine";
+}
+
+function chosen(lab: boolean, long: boolean, noLab: string | undefined): readonly Part[] {
   if (long) return [...FAST, ...restParts(long)];
-  return lab ? restParts(long) : FAST;
+  if (lab) return restParts(long);
+  return FAST.map((part) => (SERIAL.has(part.project) ? { ...part, skipped: noLab } : part));
 }
 
 async function main(): Promise<void> {
@@ -164,8 +184,9 @@ async function main(): Promise<void> {
     ];
     totals.push(...(await Promise.all(checks)));
   }
-  const equipped = only ? undefined : equipLab();
-  for (const part of only?.map((project): Part => ({ project })) ?? chosen(lab, long)) {
+  const noLab = whyNoLab();
+  const equipped = only || noLab ? undefined : equipLab();
+  for (const part of only?.map((project): Part => ({ project })) ?? chosen(lab, long, noLab)) {
     if (SERIAL.has(part.project)) await equipped;
     await part.before?.();
     totals.push(await jestProject(part, long));
@@ -173,7 +194,9 @@ async function main(): Promise<void> {
   const sum = (key: "passed" | "failed" | "skipped"): number => totals.reduce((n, t) => n + t[key], 0);
   const skipped = sum("skipped");
   console.log(
-    "left running for the next run: the Docker engine and the lab's registry (npm run lab -- down --engine)",
+    noLab
+      ? `no test with a real cluster has run: ${noLab}`
+      : "left running for the next run: the Docker engine and the lab's registry (npm run lab -- down --engine)",
   );
   const failures = totals.flatMap((t) => t.failures);
   const closing = `${sum("passed")} passed, ${sum("failed")} failed${skipped ? `, ${skipped} skipped` : ""}`;

@@ -9,6 +9,7 @@ import { Redactor } from "../../../lib/util/redact";
 import { checkAgeIdentity } from "../../../lib/cluster/age";
 import { FolderTarget } from "../../../lib/backups/folder";
 import { SECRETS, temporaryDir } from "../daemon/support";
+import { withPrograms } from "../../support/programs";
 
 const dir = temporaryDir();
 const signal = new AbortController().signal;
@@ -112,21 +113,9 @@ test("accepts several identities, and treats them as secrets", () => {
   expect(redactor.text(`cannot use ${one}, nor ${two}`)).toBe("cannot use [secret], nor [secret]");
 });
 
-const age = hasAge() ? test : test.skip;
-if (!hasAge()) process.stdout.write("age is not installed: skipped the test that it can read our files\n");
-
-age("age itself can decrypt a stored file", async () => {
+withPrograms("age")("age itself can decrypt a stored file", async () => {
   await target(one).put("file", chunks(Buffer.from("rows")), signal);
   await writeFile(join(dir.path(), "key"), one, { mode: 0o600 });
   const args = ["-d", "-i", join(dir.path(), "key"), join(dir.path(), "file")];
   expect(execFileSync("age", args).toString()).toBe("rows");
 });
-
-function hasAge(): boolean {
-  try {
-    execFileSync("age", ["--version"]);
-    return true;
-  } catch {
-    return false;
-  }
-}
