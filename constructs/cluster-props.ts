@@ -1,4 +1,4 @@
-import type { MilvusConfig } from "../lib/cluster/common-config";
+import type { MilvusConfig, NestedConfig } from "../lib/cluster/common-config";
 import type { OnDestroy } from "../lib/cluster/on-destroy";
 import type { ClientTls, ClusterSettings, FirewallProps } from "../lib/cluster/spec";
 import type { BackupsProps, RestoreFromProps } from "./backups";
@@ -59,7 +59,7 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly ssh?: SshProps;
 
   /**
-   * Login for the registry.
+   * Login for one registry: that of `registry` or your own `images`, otherwise Docker Hub. Other images are pulled anonymously.
    * @default - anonymous
    */
   readonly registryAuth?: RegistryAuth;
@@ -169,4 +169,17 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly updateTimeoutSeconds?: number;
   /** @deprecated Use `timeouts.delete`. */
   readonly deleteTimeoutSeconds?: number;
+}
+
+/** What the constructor accepts: `MilvusClusterProps`, and other notations for two of them. `cluster.props` has them normalised. */
+export interface MilvusClusterOptions extends Omit<MilvusClusterProps, "version" | "config"> {
+  /** Milvus version, e.g. `MilvusVersion.V2_6` or `"2.6.27"`: see docs/milvus-versions.md. */
+  readonly version: MilvusVersion | string;
+
+  /**
+   * Milvus settings, by dotted key (`{ "queryNode.gracefulStopTimeout": 60 }`) or nested as in a user.yaml. Common dotted keys are
+   * type-checked, and every key is checked against the version: see docs/configuration.md.
+   * @default - none
+   */
+  readonly config?: NestedConfig;
 }

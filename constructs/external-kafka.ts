@@ -1,8 +1,9 @@
 import type { Construct } from "constructs";
 import type { ExternalKafkaProps } from "./external-props";
+import { checkedProps } from "./private/checked-props";
+import { externalKafkaProps } from "./private/prop-schemas";
 import { ClusterPart } from "./private/part";
 import { EXTERNAL_KAFKA, isTagged } from "./private/tag";
-import { withoutNulls } from "./private/without-nulls";
 
 /** Message queue outside the cluster: a Kafka that you have already. */
 export class ExternalKafka extends ClusterPart {
@@ -15,6 +16,6 @@ export class ExternalKafka extends ClusterPart {
   /** @param scope the MilvusCluster, or a construct below it */
   constructor(scope: Construct, id: string, props: ExternalKafkaProps) {
     super(scope, id, EXTERNAL_KAFKA);
-    this.props = withoutNulls(props);
+    this.props = checkedProps(this, externalKafkaProps, props);
   }
 }

@@ -1,8 +1,9 @@
 import type { Construct } from "constructs";
 import type { ExternalPulsarProps } from "./external-props";
+import { checkedProps } from "./private/checked-props";
+import { externalPulsarProps } from "./private/prop-schemas";
 import { ClusterPart } from "./private/part";
 import { EXTERNAL_PULSAR, isTagged } from "./private/tag";
-import { withoutNulls } from "./private/without-nulls";
 
 /** Message queue outside the cluster: a Pulsar that you have already. */
 export class ExternalPulsar extends ClusterPart {
@@ -15,6 +16,6 @@ export class ExternalPulsar extends ClusterPart {
   /** @param scope the MilvusCluster, or a construct below it */
   constructor(scope: Construct, id: string, props: ExternalPulsarProps) {
     super(scope, id, EXTERNAL_PULSAR);
-    this.props = withoutNulls(props);
+    this.props = checkedProps(this, externalPulsarProps, props);
   }
 }

@@ -1,8 +1,9 @@
 import type { Construct } from "constructs";
 import type { ExternalS3Props } from "./external-props";
+import { checkedProps } from "./private/checked-props";
+import { externalS3Props } from "./private/prop-schemas";
 import { ClusterPart } from "./private/part";
 import { EXTERNAL_S3, isTagged } from "./private/tag";
-import { withoutNulls } from "./private/without-nulls";
 
 /** Object storage outside the cluster: an S3 that you have already. */
 export class ExternalS3 extends ClusterPart {
@@ -15,6 +16,6 @@ export class ExternalS3 extends ClusterPart {
   /** @param scope the MilvusCluster, or a construct below it */
   constructor(scope: Construct, id: string, props: ExternalS3Props) {
     super(scope, id, EXTERNAL_S3);
-    this.props = withoutNulls(props);
+    this.props = checkedProps(this, externalS3Props, props);
   }
 }

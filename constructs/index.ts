@@ -1,6 +1,6 @@
 import "./private/cdk"; // must be first: it explains what to do if the CDK is missing
 export { MilvusCluster } from "./milvus-cluster";
-export type { ImportProps, MilvusClusterProps, TimeoutProps } from "./cluster-props";
+export type { ImportProps, MilvusClusterOptions, MilvusClusterProps, TimeoutProps } from "./cluster-props";
 export { Peer, type PeerProps } from "./peer";
 export { MinioWidePool, type MinioWidePoolProps } from "./minio-wide-pool";
 export { MinioHostPools, type MinioHostPoolsProps } from "./minio-host-pools";
@@ -23,7 +23,7 @@ export { MilvusVersion } from "./milvus-version";
 export { MilvusProvider } from "./milvus-provider";
 export type { SshProps, SshLoginProps } from "./ssh";
 export type { RegistryAuth } from "./registry-auth";
-export type { CommonConfig, MilvusConfig } from "../lib/cluster/common-config";
+export type { CommonConfig, MilvusConfig, NestedConfig } from "../lib/cluster/common-config";
 export type { OnDestroy } from "../lib/cluster/on-destroy";
 export type {
   BackupEngine,

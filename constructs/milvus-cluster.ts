@@ -5,16 +5,18 @@ import { MilvusClusterResource, type MilvusClusterResourceConfig } from "./bindi
 import { MilvusCredentials } from "./bindings/milvus-credentials";
 import { MilvusPeerResource } from "./bindings/milvus-peer-resource";
 import type { PeerReference } from "./bindings/peer-attributes";
-import type { ImportProps, MilvusClusterProps } from "./cluster-props";
+import type { ImportProps, MilvusClusterOptions, MilvusClusterProps } from "./cluster-props";
 import type { PeerProps } from "./peer-props";
 import { backupSecrets, backupsInput } from "./private/backups-input";
+import { checkedProps } from "./private/checked-props";
 import { ClusterModel } from "./private/cluster-model";
 import { flatNameProblems, groupsOf, nameIn } from "./private/flat-names";
 import { importId, importProblems } from "./private/import-ids";
 import { keepResources, takeResourcesOf } from "./private/moved-blocks";
-import { nameAtSynth } from "./private/known";
+import { nameAtSynth, versionAtSynth } from "./private/known";
 import { honourNodeDependencies } from "./private/node-dependencies";
 import { outsideSecrets } from "./private/outside-secrets";
+import { clusterProps, peerProps } from "./private/prop-schemas";
 import { queueInput } from "./private/queue-input";
 import { sshOf, sshProblems } from "./private/ssh-problems";
 import { storageInput } from "./private/storage-input";
@@ -26,7 +28,6 @@ import {
   secondsProblems,
   webhookProblems,
 } from "./private/value-problems";
-import { withoutNulls } from "./private/without-nulls";
 import type { SshProps } from "./ssh";
 
 /**
@@ -59,10 +60,11 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
   public readonly props: MilvusClusterProps;
   private readonly resource: MilvusClusterResource;
 
-  constructor(scope: Construct, id: string, given: MilvusClusterProps) {
+  constructor(scope: Construct, id: string, given: MilvusClusterOptions) {
     super(scope, id);
     tag(this, MILVUS_CLUSTER);
-    const props = withoutNulls(given);
+    const checked = checkedProps(this, clusterProps, given);
+    const props = { ...checked, version: versionAtSynth(this, checked.version) } as MilvusClusterProps;
     this.props = props;
     this.clusterName = nameAtSynth(this, props.name);
     if (this.clusterName !== id) keepResources(this, this.clusterName);
@@ -226,7 +228,7 @@ export class Peer extends Construct implements ITerraformDependable {
   constructor(scope: Construct, id: string, given: PeerProps) {
     super(scope, id);
     tag(this, PEER);
-    const props = withoutNulls(given);
+    const props = checkedProps(this, peerProps, given);
     this.cluster = MilvusCluster.of(this);
     this.peerName = nameAtSynth(this, props.name);
     if (this.peerName !== id) keepResources(this, this.peerName);
@@ -301,7 +303,7 @@ export class Peer extends Construct implements ITerraformDependable {
       allowReboot: props.allowReboot ?? cluster.props.allowReboot,
       proxy: props.proxy,
       imageArchive: props.imageArchive ?? cluster.props.imageArchive,
-      registryAuth: cluster.props.registryAuth,
+      registryAuth: cluster.model.daemonRegistryAuth,
       requiredPorts: Lazy.anyValue({ produce: () => cluster.model.portsOf(this) }),
       reachability: Lazy.anyValue({ produce: () => cluster.model.reachabilityOf(this) }),
     });

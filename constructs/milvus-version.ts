@@ -19,6 +19,8 @@ export class MilvusVersion {
    * @param name e.g. "v2.6.27"; the "v" is optional
    */
   public static of(name: string): MilvusVersion {
+    if (typeof name !== "string")
+      throw new Error(`MilvusVersion.of: expected a string such as "v2.6.27", but got ${name}`);
     return new MilvusVersion(name.startsWith("v") ? name : `v${name}`);
   }
 

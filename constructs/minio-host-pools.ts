@@ -1,9 +1,10 @@
 import type { Construct } from "constructs";
 import type { MinioDeploymentProps, MinioDrivesProps } from "../lib/cluster/spec";
 import type { Peer } from "./milvus-cluster";
+import { checkedProps } from "./private/checked-props";
+import { hostPoolsProps } from "./private/prop-schemas";
 import { ClusterPart } from "./private/part";
 import { isTagged, MINIO_HOST_POOLS } from "./private/tag";
-import { withoutNulls } from "./private/without-nulls";
 
 export interface MinioHostPoolsProps extends MinioDrivesProps, MinioDeploymentProps {
   /** Peers that get a pool each. */
@@ -31,9 +32,10 @@ export class MinioHostPools extends ClusterPart {
   public readonly settings: Omit<MinioHostPoolsProps, "peers">;
 
   /** @param scope the MilvusCluster, or a construct below it */
-  constructor(scope: Construct, id: string, { peers, ...settings }: MinioHostPoolsProps) {
+  constructor(scope: Construct, id: string, props: MinioHostPoolsProps) {
     super(scope, id, MINIO_HOST_POOLS);
-    this.peers = [...peers];
-    this.settings = withoutNulls(settings);
+    const { peers, ...settings } = checkedProps<MinioHostPoolsProps>(this, hostPoolsProps, props);
+    this.peers = peers;
+    this.settings = settings;
   }
 }

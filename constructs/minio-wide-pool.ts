@@ -1,9 +1,10 @@
 import type { Construct } from "constructs";
 import type { MinioDeploymentProps, MinioDrivesProps } from "../lib/cluster/spec";
 import type { Peer } from "./milvus-cluster";
+import { checkedProps } from "./private/checked-props";
+import { widePoolProps } from "./private/prop-schemas";
 import { ClusterPart } from "./private/part";
 import { isTagged, MINIO_WIDE_POOL } from "./private/tag";
-import { withoutNulls } from "./private/without-nulls";
 
 export interface MinioWidePoolProps extends MinioDrivesProps, MinioDeploymentProps {
   /** Peers whose drives form the pool: at least two. Their number can't be changed later. */
@@ -24,9 +25,10 @@ export class MinioWidePool extends ClusterPart {
   public readonly settings: Omit<MinioWidePoolProps, "peers">;
 
   /** @param scope the MilvusCluster, or a construct below it */
-  constructor(scope: Construct, id: string, { peers, ...settings }: MinioWidePoolProps) {
+  constructor(scope: Construct, id: string, props: MinioWidePoolProps) {
     super(scope, id, MINIO_WIDE_POOL);
-    this.peers = [...peers];
-    this.settings = withoutNulls(settings);
+    const { peers, ...settings } = checkedProps<MinioWidePoolProps>(this, widePoolProps, props);
+    this.peers = peers;
+    this.settings = settings;
   }
 }

@@ -1,9 +1,10 @@
 import type { Construct } from "constructs";
 import type { PulsarSettings } from "../lib/cluster/spec";
 import type { Peer } from "./milvus-cluster";
+import { checkedProps } from "./private/checked-props";
+import { pulsarSingletonProps } from "./private/prop-schemas";
 import { ClusterPart } from "./private/part";
 import { isTagged, PULSAR_SINGLETON } from "./private/tag";
-import { withoutNulls } from "./private/without-nulls";
 
 export interface PulsarSingletonProps extends PulsarSettings {
   /** Peer that runs Pulsar. While it is down, nothing can be written. */
@@ -49,7 +50,11 @@ export class PulsarSingleton extends ClusterPart {
   /** @param scope the MilvusCluster, or a construct below it */
   constructor(scope: Construct, id: string, props: PulsarSingletonProps) {
     super(scope, id, PULSAR_SINGLETON);
-    const { host, lostHost, failover, ...settings } = withoutNulls(props);
+    const { host, lostHost, failover, ...settings } = checkedProps<PulsarSingletonProps>(
+      this,
+      pulsarSingletonProps,
+      props,
+    );
     this.host = host;
     this.failover = failover;
     this.lostHost = typeof lostHost === "object" ? lostHost.peerName : lostHost;

@@ -18,7 +18,7 @@ const CLI = "bin/milvus-onprem";
  * fails, the deploy fails, and the next deploy tries it again.
  *
  * It runs on the first peer that answers, over SSH, so at least one peer needs `ssh.privateKeyFile` without a passphrase, or an SSH agent,
- * and no jump host.
+ * and neither a jump host nor `ssh.sudoPassword`.
  */
 export class SmokeTest extends Construct implements ITerraformDependable {
   private readonly resource: NullResource;

@@ -22,7 +22,7 @@ export interface SshLoginProps {
   readonly privateKeyFile?: string;
 
   /**
-   * The private key itself, in OpenSSH or PEM format. Pass a sensitive `TerraformVariable` or another resource's output: a literal would
+   * The private key itself, in OpenSSH, PEM (PKCS#1, PKCS#8) or PuTTY format. Pass a sensitive `TerraformVariable` or another resource's output: a literal would
    * be written to cdk.tf.json.
    * @default - none
    */
@@ -56,10 +56,16 @@ export interface SshLoginProps {
 /** Login to a VM, where commands run as root. */
 export interface SshProps extends SshLoginProps {
   /**
-   * Run commands with `sudo`, which must not ask for a password.
+   * Run commands with `sudo`.
    * @default - true unless the user is root
    */
   readonly sudo?: boolean;
+
+  /**
+   * The user's password for `sudo`. It is only sent over standard input. Not as a literal: see `privateKey`.
+   * @default - none: `sudo` must not ask for a password
+   */
+  readonly sudoPassword?: string;
 
   /**
    * Jump host to connect through.

@@ -1,4 +1,6 @@
 import type { Construct } from "constructs";
+import { checkedProps } from "./private/checked-props";
+import { virtualIpProps } from "./private/prop-schemas";
 import { ClusterPart } from "./private/part";
 import { isTagged, VIRTUAL_IP } from "./private/tag";
 
@@ -23,8 +25,8 @@ export class VirtualIp extends ClusterPart {
   public readonly address: string;
 
   /** @param scope the MilvusCluster, or a construct below it */
-  constructor(scope: Construct, id: string, { address }: VirtualIpProps) {
+  constructor(scope: Construct, id: string, props: VirtualIpProps) {
     super(scope, id, VIRTUAL_IP);
-    this.address = address;
+    this.address = checkedProps(this, virtualIpProps, props).address;
   }
 }

@@ -6,6 +6,7 @@ export function sshAttributes(ssh: SshProps): Attributes {
   return {
     ...loginAttributes(ssh),
     sudo: ssh.sudo,
+    sudo_password: ssh.sudoPassword,
     timeout_seconds: ssh.timeoutSeconds,
     jump: ssh.jump && loginAttributes(ssh.jump),
   };

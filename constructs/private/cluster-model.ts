@@ -1,9 +1,13 @@
 import type { IConstruct } from "constructs";
 import { compileSpec } from "../../lib/cluster/compile";
+import { defaultImages } from "../../lib/cluster/defaults";
 import { hostPort } from "../../lib/cluster/host";
 import { portsOf, type PortUse } from "../../lib/cluster/ports";
+import { logsInFor } from "../../lib/cluster/registry-login";
 import { checkBackupName, restoreProblem } from "../../lib/cluster/restore-from";
 import type { ClusterSpec, CompileResult, Problem } from "../../lib/cluster/spec";
+import { findFamily } from "../../lib/cluster/version";
+import type { RegistryAuth } from "../registry-auth";
 import { literalBackupSecrets } from "./backups-input";
 import { groupsOf } from "./flat-names";
 import { known, knownEntries } from "./known";
@@ -38,6 +42,18 @@ export class ClusterModel {
     const { registry, images } = this.cluster.props;
     const image = images?.daemon ?? this.compiled.result.spec?.images.daemon ?? "";
     return image.replace(UNKNOWN_REGISTRY, registry ?? "");
+  }
+
+  /** The registry login, unless it belongs to another registry than that of the daemon's image. It doesn't depend on the cluster's parts. */
+  get daemonRegistryAuth(): RegistryAuth | undefined {
+    const { registryAuth, registry, images = {}, version } = this.cluster.props;
+    const family = findFamily(version.name);
+    if (!family) return registryAuth;
+    const knownOr = (given: string): string => known(given) ?? `${UNKNOWN_REGISTRY}/image`;
+    const own = Object.entries(images).map(([name, image]) => [name, knownOr(image)] as const);
+    const host = registry && (known(registry) ?? UNKNOWN_REGISTRY);
+    const all = { ...defaultImages(family, version.name, host), ...Object.fromEntries(own) };
+    return logsInFor({ images: all, version: version.name }, all.daemon) ? registryAuth : undefined;
   }
 
   /** Virtual IP for which certificates must be valid. Only clients with TLS need that. */

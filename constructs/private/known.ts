@@ -1,5 +1,6 @@
 import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
+import { MilvusVersion } from "../milvus-version";
 
 /** A value; undefined if it is a token, which only Terraform knows. */
 export function known<T>(value: T | undefined): T | undefined {
@@ -24,4 +25,13 @@ export function knownList(values: readonly string[], standIn: (i: number) => str
 export function nameAtSynth(construct: IConstruct, name: string | undefined): string {
   if (!Token.isUnresolved(name)) return name ?? construct.node.id;
   throw new Error(`${construct.node.path}: name is a token, which only Terraform knows; write the name out`);
+}
+
+/** Throws if the version is a token, because roles, ports and images depend on it. */
+export function versionAtSynth(construct: IConstruct, version: MilvusVersion | string): MilvusVersion {
+  const name = typeof version === "string" ? version : version.name;
+  if (!Token.isUnresolved(name)) return MilvusVersion.of(name);
+  throw new Error(
+    `${construct.node.path}: version is a token, which only Terraform knows; write the version out`,
+  );
 }

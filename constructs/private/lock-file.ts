@@ -44,8 +44,9 @@ interface Block {
   readonly text: string;
 }
 
+/** Git on Windows checks the file out with CRLF. */
 function blocks(lock: string): Block[] {
-  const uncommented = lock.replace(/\/\*[\s\S]*?\*\//g, "");
+  const uncommented = `${lock.replace(/^\uFEFF|\r|\/\*[\s\S]*?\*\//g, "")}\n`;
   return [...uncommented.matchAll(/^provider "([^"]+)" \{\n[\s\S]*?^\}\n/gm)].map((m) => ({
     source: m[1] ?? "",
     version: /^\s*version\s*=\s*"([^"]*)"/m.exec(m[0])?.[1] ?? "",

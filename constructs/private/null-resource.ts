@@ -2,8 +2,8 @@ import { TerraformProvider, TerraformResource, type TerraformMetaArguments } fro
 import type { Construct } from "constructs";
 import { hclAttributes, type Attributes } from "../bindings/attributes";
 
-/** The same as in @cdktf/provider-null 11, so that a program can use both: Terraform allows only one requirement for a provider. */
-const NULL = { providerName: "null", providerVersion: "3.2.4", providerVersionConstraint: "~> 3.0" };
+/** No exact version, because a company's mirror may have another one. A program's own null provider replaces this one. */
+const NULL = { providerName: "null", providerVersionConstraint: "~> 3.0" };
 
 /** The provider hashicorp/null. */
 export class NullProvider extends TerraformProvider {

@@ -19,10 +19,10 @@ export function smokeCommand(program: string, peers: readonly PeerNode[]): strin
   return words.map(shellWord).join(" ");
 }
 
-/** Whether the CLI can log in with a key file or the agent, and without a jump host. */
+/** Whether the CLI can log in with a key file or the agent, and without a jump host or a sudo password. */
 function reachable({ ssh }: PeerNode): boolean {
   const { agent, jump, passphrase, password, privateKey, privateKeyFile } = ssh;
-  if (jump) return false;
+  if (jump || ssh.sudoPassword !== undefined) return false;
   if (privateKeyFile !== undefined && passphrase === undefined) return true;
   return agent ?? [passphrase, password, privateKey, privateKeyFile].every((way) => way === undefined);
 }

@@ -7,6 +7,7 @@ import type {
   PoolInput,
   QueueInput,
 } from "../../lib/cluster/spec";
+import { unknownAddress } from "../../lib/cluster/unknown-address";
 import type { MilvusClusterProps } from "../cluster-props";
 import { knownBackups } from "./backups-input";
 import { groupsOf } from "./flat-names";
@@ -17,9 +18,6 @@ import { storageInput } from "./storage-input";
 
 /** Stand-in for a registry that is a token. */
 export const UNKNOWN_REGISTRY = "registry.unknown.invalid";
-
-/** Stand-in for an address that is a token. With an IP address, MinIO uses the names of peers. */
-const unknownAddress = (i: number): string => `2001:db8::${(i + 1).toString(16)}`;
 
 /** Stand-ins for other tokens. */
 const UNKNOWN_ENDPOINT = "https://s3.unknown.invalid";
@@ -33,20 +31,21 @@ const UNKNOWN_PULSAR_MB = 256;
 
 /** The specification with valid stand-ins for tokens, so that everything else is checked at synth. The provider checks the real one in the plan. */
 export function specInput(name: string, props: MilvusClusterProps, members: Members): ClusterSpecInput {
+  const virtualIp = known(members.addresses[0]?.address);
   return {
     ...knownSettings(props),
     name,
     version: props.version.name,
     peers: members.peers.map((p, i) => ({
       name: p.peerName,
-      address: known(p.address) ?? unknownAddress(i),
+      address: known(p.address) ?? unknownAddress(i, virtualIp),
       roles: knownRoles(p.roles),
     })),
     storage: knownStorage(members),
     queue: knownQueue(members),
     config: knownEntries(props.config),
     secretConfig: Object.keys(known(props.secretConfig) ?? {}),
-    virtualIp: known(members.addresses[0]?.address),
+    virtualIp,
     backups: props.backups && knownBackups(props.backups),
     secretsGeneration: known(props.secretsGeneration),
   };

@@ -54,9 +54,9 @@ function hostKeyProblems(path: string, key: string | undefined): string[] {
 
 /** Names of properties whose secrets would be readable in cdk.tf.json. */
 export function literalSecrets(ssh: SshProps): string[] {
-  const logins = { ssh, "ssh.jump": ssh.jump };
+  const logins: Record<string, SshProps | undefined> = { ssh, "ssh.jump": ssh.jump };
   return Object.entries(logins).flatMap(([path, login]) =>
-    (["privateKey", "passphrase", "password"] as const)
+    (["privateKey", "passphrase", "password", "sudoPassword"] as const)
       .filter((name) => login?.[name] !== undefined && !Token.isUnresolved(login[name]))
       .map((name) => `${path}.${name}`),
   );

@@ -4,6 +4,9 @@ import { UsageError } from "./exit";
 
 const SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600 };
 
+/** For repeatable options. */
+export const collect = (value: string, before: string[] = []): string[] => [...before, value];
+
 /** Seconds of "90", "90s", "10m" or "1h". */
 export function seconds(text: string): number {
   const match = /^(\d{1,6})([smh]?)$/.exec(text);

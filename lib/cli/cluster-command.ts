@@ -2,8 +2,10 @@ import type { Command } from "commander";
 import type { Cluster } from "./cluster";
 import { connectCluster } from "./connection";
 import { UsageError } from "./exit";
+import { forwarded } from "./forward";
 import { type ClusterCommandOptions, clusterOptions } from "./options";
-import { forwarded, isRemote, runRemotely } from "./remote";
+import { runRemotely } from "./remote";
+import { isRemote } from "./ssh-options";
 
 export interface Asked<O> {
   readonly cluster: Cluster;

@@ -32,6 +32,7 @@ import { addUrls } from "./commands/urls";
 import { addDaemon, addVersion, addWrapper } from "./commands/version";
 import { addWait } from "./commands/wait";
 import { EXIT, UsageError } from "./exit";
+import { recordOptions } from "./forward";
 
 /** One program: the CLI on a laptop or a peer, and the daemon in its container. */
 export function createProgram(): Command {
@@ -40,6 +41,7 @@ export function createProgram(): Command {
     .version(version, "-V, --version", "print the version of this program")
     .exitOverride();
   for (const add of COMMANDS) add(program);
+  recordOptions(program);
   return program;
 }
 

@@ -1,10 +1,7 @@
 import { type Command, Option } from "commander";
-import { seconds } from "./arguments";
+import { collect, seconds } from "./arguments";
 import type { OutputFormat } from "./output";
-import type { RemoteOptions } from "./remote";
-
-/** For repeatable options. */
-export const collect = (value: string, before: string[] = []): string[] => [...before, value];
+import { type RemoteOptions, sshOptions } from "./ssh-options";
 
 export const registryOption = (): Option =>
   new Option("--registry <host[:port]>", "registry to use instead of each image's own");
@@ -41,11 +38,9 @@ export function outputOption(): Option {
 
 /** Options of every command that asks a cluster something. */
 export function clusterOptions(command: Command): Command {
-  const collect = (value: string, before: string[] = []): string[] => [...before, value];
-  return command
+  command
     .addOption(outputOption())
     .option("--context <name>", "ask the cluster of this context (or set MILVUS_ONPREM_CONTEXT)")
-    .option("--ssh <user@host[:port]>", "run on this peer over SSH; repeat for other peers to try", collect)
-    .option("-i, --identity-file <file>", "private key for --ssh")
-    .option("--host-key <key>", "expected host key, one for each --ssh", collect);
+    .option("--ssh <user@host[:port]>", "run on this peer over SSH; repeat for other peers to try", collect);
+  return sshOptions(command, "--ssh");
 }

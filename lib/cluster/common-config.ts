@@ -19,6 +19,11 @@ export type CommonConfig = {
 /** Settings of Milvus by dotted key. Common keys are type-checked; all others of the version may be set, too. */
 export type MilvusConfig = CommonConfig & Readonly<Record<string, ConfigValue>>;
 
+/** The same, but sections may also be nested objects, and values may be lists. */
+export type NestedConfig = CommonConfig & ConfigSection;
+
+export type ConfigSection = { readonly [key: string]: ConfigValue | readonly ConfigValue[] | ConfigSection };
+
 type ValueOf<K> = K extends BooleanKey
   ? boolean
   : K extends NumberKey

@@ -1,5 +1,5 @@
 import type { Family } from "./families";
-import { matches, ownedReason } from "./owned-keys";
+import { matches, OWNED, ownedReason } from "./owned-keys";
 import { didYouMean } from "./suggest";
 import { parseVersion } from "./version";
 
@@ -9,6 +9,22 @@ export function checkConfigKey(key: string, family: Family): string | undefined 
   if (owned !== undefined) return `"${key}" cannot be set: ${owned}`;
   if (isKnownKey(key, family)) return undefined;
   return `unknown config key "${key}" for Milvus ${family.line}${didYouMean(key, candidates(key, family))}`;
+}
+
+/**
+ * Why a key can't stand beside Milvus' keys and the user's `others`: in YAML, a name is either a value or a section. Otherwise `common: x`
+ * would replace the section that turns authentication on.
+ */
+export function checkNesting(key: string, others: readonly string[], family: Family): string | undefined {
+  if (key.split(".").includes("")) return `"${key}" is not a key: write names with one dot between them`;
+  const owned = OWNED.flatMap(([patterns]) => patterns.split(" "));
+  const all = [...family.configKeys, ...owned, ...others];
+  const isIn = (section: string, member: string): boolean =>
+    member.toLowerCase().startsWith(`${section.toLowerCase()}.`);
+  const member = all.find((other) => isIn(key, other));
+  if (member !== undefined) return `"${key}" is a section, not a setting; set its keys, such as "${member}"`;
+  const setting = all.find((other) => isIn(other, key));
+  return setting && `"${setting}" is a setting, not a section, so "${key}" can't be set`;
 }
 
 /** Whether an unknown key may have come with a patch that is newer than our list of keys. False if it looks like a typing error. */

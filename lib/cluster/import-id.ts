@@ -41,7 +41,7 @@ const KNOWN = [
   ...OF_THE_CLUSTER,
 ];
 /** Names of secrets that somebody may put into an id. */
-const SECRET = /^(jump_)?(private_key|passphrase|password)$|^(token|ca_key|ca_key_pem)$/;
+const SECRET = /^(jump_)?(private_key|passphrase|password)$|^(token|ca_key|ca_key_pem|sudo_password)$/;
 
 /**
  * Reads `user@host[:port]?name=value&…`, or several of these separated by commas. In values, `&`, `,` and `%` are percent-encoded.

@@ -57,6 +57,8 @@ export const COMPOSE_PROJECT = "milvus";
 export const KEEPER_CONTAINER = `${DAEMON_CONTAINER}-keeper`;
 /** Script on the VM that runs the CLI in a container. */
 export const HOST_CLI = "/usr/local/bin/milvus-onprem";
+/** A link to it, because sudo's secure_path on RHEL and its derivatives lacks /usr/local/bin. */
+export const HOST_CLI_LINK = "/usr/bin/milvus-onprem";
 
 /** Certificates and keys of a peer and of its Milvus. */
 export const CERTIFICATE_FILES: readonly string[] = [

@@ -6,6 +6,8 @@ import { hasStatus } from "./client";
 import type { ImageOnHost, Images, RegistryAuth } from "./interface";
 
 const NO_TAG = /^<none>/;
+/** The containerd image store reports this as plain output, not as an error (moby 29.7.2 daemon/containerd/image_exporter.go). */
+const UNPACK_FAILED = /Error unpacking image (\S+): .*/;
 /** An option of the engine that the client's types do not know. */
 const WITH_SHARED_SIZE = { all: false, "shared-size": true };
 
@@ -46,9 +48,12 @@ export class DockerImages implements Images {
   ): Promise<void> {
     const stream = await this.docker.pull(reference, { authconfig: auth, abortSignal: signal });
     const layers = new Map<string, LayerProgress>();
-    await finished(stream, signal, ({ id, progressDetail }) => {
+    await finished(stream, signal, ({ id, status, progressDetail }) => {
       if (id && progressDetail?.total) layers.set(id, progressDetail);
-      onProgress(summary([...layers.values()]));
+      // The containerd image store has no total for unpacking, only the seconds so far.
+      const unpacks = status === "Extracting" && !progressDetail?.total;
+      const unpacking = unpacks ? `, unpacking ${id} (${progressDetail?.current ?? 0} s)` : "";
+      onProgress(summary([...layers.values()]) + unpacking);
     });
   }
 
@@ -71,7 +76,12 @@ export class DockerImages implements Images {
 
   async load(archive: Readable, signal: AbortSignal): Promise<void> {
     const answer = await this.docker.loadImage(archive, { quiet: true, abortSignal: signal });
-    await finished(answer, signal);
+    let failure: string | undefined;
+    await finished(answer, signal, ({ stream }) => void (failure ??= UNPACK_FAILED.exec(stream ?? "")?.[0]));
+    if (failure === undefined) return;
+    // Otherwise the image would count as present.
+    await this.remove(UNPACK_FAILED.exec(failure)![1]!).catch(() => undefined);
+    throw new Error(failure);
   }
 
   /** The daemon's own container is on the same disk. */
@@ -97,6 +107,9 @@ interface LayerProgress {
 
 interface Progress {
   readonly error?: string;
+  readonly status?: string;
+  /** Text for the terminal. */
+  readonly stream?: string;
   /** Of a layer. */
   readonly id?: string;
   readonly progressDetail?: LayerProgress;

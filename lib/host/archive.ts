@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { open, readFile, stat } from "node:fs/promises";
+import { open, stat } from "node:fs/promises";
 import { pipeline, type Readable } from "node:stream";
 import { createGzip } from "node:zlib";
 import { CONFIG_DIR } from "../cluster/paths";
 import { Serial } from "../util/serial";
 import { messageOf } from "../util/wait";
+import { readText } from "../util/user-text";
 import { HostError } from "./errors";
 import { quote, type Machine } from "./machine";
 
@@ -75,8 +76,21 @@ echo "$id"
 docker ps --quiet --filter 'name=^milvus-etcd$'
 `;
 
+/**
+ * With the containerd image store, the default since Docker 29, a load that can't unpack an image still succeeds and leaves it unusable
+ * (moby daemon/containerd/image_exporter.go). It is removed, so that it doesn't count as present.
+ */
+export const DOCKER_LOAD = `docker_load() {
+  loaded=$(docker load) || return
+  case $loaded in *"Error unpacking image"*) ;; *) return 0 ;; esac
+  echo "$loaded" >&2
+  docker image rm "$ref" >/dev/null 2>&1
+  return 1
+}`;
+
 const LOAD = `
-loaded=$(docker load) || exit
+${DOCKER_LOAD}
+docker_load || exit
 id=$(docker image inspect --format '{{.Id}}' "$ref" 2>/dev/null) || { echo "the archive does not hold $ref: $loaded" >&2; exit 1; }
 mkdir -p "$(dirname "$marker")" && echo "$id" > "$marker" && echo "$id"
 `;
@@ -113,8 +127,8 @@ async function examine(path: string): Promise<Archive> {
 
 /** From the file that `milvus-onprem bundle` or sha256sum wrote next to the archive. */
 async function checksumOf(path: string): Promise<string | undefined> {
-  const text = await readFile(`${path}.sha256`, "utf8").catch(() => "");
-  return /^[0-9a-f]{64}/.exec(text)?.[0];
+  const text = await readText(`${path}.sha256`).catch(() => "");
+  return /^[0-9a-f]{64}/.exec(text.toLowerCase())?.[0];
 }
 
 async function isGzip(path: string): Promise<boolean> {

@@ -3,6 +3,7 @@ import {
   CONFIG_DIR,
   DAEMON_CONTAINER,
   HOST_CLI,
+  HOST_CLI_LINK,
   KEEPER_CONTAINER,
   MOUNT_FOLDER,
   stateFile,
@@ -88,6 +89,7 @@ fi
 ${FORBID_REBOOT}
 rm -rf ${CONFIG_DIR} || exit
 [ "$command" = keep ] || rm -f ${HOST_CLI} || exit
+[ "$command" = keep ] || [ "$(readlink ${HOST_CLI_LINK})" != ${HOST_CLI} ] || rm -f ${HOST_CLI_LINK} || exit
 rm -f "$state" || exit
 if [ "$delete" = yes ] && [ -d "$data" ]; then
   empty_links "$data"/minio/* "$data"/milvus/* "$data"/etcd "$data"/minio "$data"/milvus "$data"/pulsar "$data"/pulsar.* || exit

@@ -1,9 +1,10 @@
-import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { AnyAuthMethod, ParsedKey } from "ssh2";
+import { readText } from "../util/user-text";
 import { messageOf } from "../util/wait";
 import { HostError } from "./errors";
+import { privateKeyIn } from "./key-formats";
 import { loginName, type LoginOptions } from "./options";
 
 /** One way to log in, and how an error names it. */
@@ -24,9 +25,9 @@ export async function credentialsOf(o: LoginOptions): Promise<Credential[]> {
 }
 
 async function keyCredential(o: LoginOptions): Promise<Credential[]> {
-  const content = o.privateKey ?? (o.privateKeyFile && (await readKeyFile(o, o.privateKeyFile)));
-  if (!content) return [];
-  const origin = o.privateKey === undefined ? `${o.privateKeyFile}` : "given as text";
+  if (!o.privateKey && !o.privateKeyFile) return [];
+  const content = o.privateKey || (await readKeyFile(o, o.privateKeyFile!));
+  const origin = o.privateKey ? "given as text" : `${o.privateKeyFile}`;
   const key = await parseKey(o, content, origin);
   return [{ label: `key ${key.type} ${origin}`, method: { type: "publickey", username: o.user, key } }];
 }
@@ -34,7 +35,7 @@ async function keyCredential(o: LoginOptions): Promise<Credential[]> {
 async function readKeyFile(o: LoginOptions, file: string): Promise<string> {
   const path = file.startsWith("~/") ? join(homedir(), file.slice(2)) : file;
   try {
-    return await readFile(path, "utf8");
+    return await readText(path);
   } catch (error) {
     const explanation = {
       what: "cannot read the private key",
@@ -45,17 +46,17 @@ async function readKeyFile(o: LoginOptions, file: string): Promise<string> {
   }
 }
 
+/** How an error says that a key is encrypted. */
+export const GIVE_PASSPHRASE = "Give the key's passphrase (ssh.passphrase, or --passphrase-file)";
+
 async function parseKey(o: LoginOptions, content: string, origin: string): Promise<ParsedKey> {
-  const { utils } = (await import("ssh2")).default;
-  const parsed = utils.parseKey(content, o.passphrase);
-  const key = Array.isArray(parsed) ? parsed[0] : parsed;
-  if (key !== undefined && !(key instanceof Error) && key.isPrivateKey()) return key;
-  const reason = key instanceof Error ? key.message : "it is a public key";
-  const encrypted = /passphrase|decrypt|integrity|bad decrypt/i.test(reason);
+  const key = await privateKeyIn(content, o.passphrase).catch((error: Error) => error);
+  if ("type" in key) return key;
+  const encrypted = /passphrase|decrypt|integrity/i.test(key.message);
   throw new HostError("options", loginName(o), {
     what: "cannot use the private key",
-    why: `${origin}: ${encrypted && o.passphrase ? "the passphrase does not open it" : reason}`,
-    fix: encrypted ? "Give the key's passphrase" : "Give a private key in OpenSSH or PEM form",
+    why: `${origin}: ${encrypted && o.passphrase ? "the passphrase does not open it" : key.message}`,
+    fix: encrypted ? GIVE_PASSPHRASE : "Give a private key in OpenSSH, PEM or PuTTY format",
   });
 }
 

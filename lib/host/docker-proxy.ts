@@ -1,5 +1,6 @@
 import type { Machine, RunResult } from "./machine";
-import { isFromNear, registryOf, splitHostPort } from "./network";
+import { registryOf } from "../cluster/registry-login";
+import { isFromNear, splitHostPort } from "./network";
 
 /** A proxy through which a VM reaches the internet. */
 export interface ProxyOptions {

@@ -72,7 +72,8 @@ live_restore() {
 /**
  * docker-ce comes from Docker's own repository, if the VM has that one. RHEL and its relatives have nothing else: their package docker is
  * Podman. The package is docker on Amazon Linux, and moby-engine on Fedora. A VM often upgrades itself at its first boot, so the script waits
- * for apt's lock. It prints the version to standard output, and everything else to standard error.
+ * for apt's lock. Debian 13's docker.io only recommends the CLI, certificates and AppArmor's parser. Minimal RHEL 10 lacks a kernel module
+ * that the engine needs (docker/docker-ce-packaging#1340). The script prints the version to standard output, and everything else to standard error.
  */
 const ENSURE_SCRIPT = `
 has() { command -v "$1" >/dev/null 2>&1; }
@@ -87,14 +88,19 @@ answers() {
 }
 
 UPSTREAM="docker-ce docker-ce-cli containerd.io"
+available() { apt-cache policy "$1" 2>/dev/null | grep -q 'Candidate: [0-9]'; }
 apt_install() {
   export DEBIAN_FRONTEND=noninteractive
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     said=$(apt-get update -qq 2>&1) && break
     case $said in *"Could not get lock"*) sleep 10 ;; *) echo "$said" >&2; break ;; esac
   done
-  packages=docker.io
-  ! apt-cache policy docker-ce 2>/dev/null | grep -q 'Candidate: [0-9]' || packages=$UPSTREAM
+  if available docker-ce; then packages=$UPSTREAM
+  elif available docker-cli; then packages="docker-cli docker.io"
+  else packages=docker.io
+  fi
+  [ -e /etc/ssl/certs/ca-certificates.crt ] || packages="ca-certificates $packages"
+  if grep -qs Y /sys/module/apparmor/parameters/enabled && ! has apparmor_parser; then packages="apparmor $packages"; fi
   apt-get install -qq -y --no-install-recommends -o DPkg::Lock::Timeout=300 $packages >&2
 }
 dnf_install() { # dnf|yum
@@ -107,6 +113,7 @@ dnf_install() { # dnf|yum
       *) echo "$said" >&2; return 1 ;;
     esac
   fi
+  if has modinfo && ! modinfo xt_addrtype >/dev/null 2>&1; then "$1" install -q -y "kernel-modules-extra-$(uname -r)" >&2; fi
   "$1" install -q -y $packages >&2
 }
 zypper_install() {

@@ -5,16 +5,9 @@ import { messageOf } from "../util/wait";
 import { collectOutput, DeadlineExceeded, sendInput } from "./command-io";
 import { isProhibited, openChannel, openConnection, type Connection } from "./connect";
 import { HostError } from "./errors";
-import {
-  DEFAULT_DEADLINE_MS,
-  lastLines,
-  Machine,
-  nameOf,
-  quote,
-  type RunOptions,
-  type RunResult,
-} from "./machine";
+import { DEFAULT_DEADLINE_MS, lastLines, Machine, nameOf, type RunOptions, type RunResult } from "./machine";
 import { hangUp } from "./attempt";
+import { commandLine, SUDO_PROBE, SUDO_REFUSALS, withPassword, type Sudo } from "./remote-command";
 import { targetName, type SshOptions } from "./options";
 
 /** As long as for a TCP connection of our own. */
@@ -28,7 +21,7 @@ export class Host extends Machine {
   readonly jumpHostKey: string | undefined;
   /** Resolves when the connection has ended, on either side. */
   readonly closed: Promise<void>;
-  readonly #sudo: boolean;
+  readonly #sudo: Sudo;
   #lost: string | undefined;
 
   private constructor(
@@ -40,7 +33,7 @@ export class Host extends Machine {
     this.hostKey = connection.hostKey.line;
     this.jumpHostKey = connection.jump?.hostKey.line;
     this.closed = new Promise((resolve) => connection.client.once("close", () => resolve()));
-    this.#sudo = o.sudo ?? o.user !== "root";
+    this.#sudo = (o.sudo ?? o.user !== "root") && { password: o.sudoPassword };
     connection.client.on("error", (error) => (this.#lost ??= error.message));
     connection.jump?.client.on("error", (error) => (this.#lost ??= `jump host: ${error.message}`));
   }
@@ -57,15 +50,34 @@ export class Host extends Machine {
     };
     signal?.addEventListener("abort", onAbort, { once: true });
     host.connection.client.once("close", () => signal?.removeEventListener("abort", onAbort));
+    await host.#checkSudoPassword().catch((error: unknown) => {
+      host.close();
+      throw error;
+    });
     return host;
+  }
+
+  /** Sends nothing but the password. With more input, sudo would retry a wrong one with the following lines, and might lock the account. */
+  async #checkSudoPassword(): Promise<void> {
+    if (!this.#sudo || this.#sudo.password === undefined) return;
+    const o = { input: `${this.#sudo.password}\n` };
+    const result = await exec(this.connection.client, SUDO_PROBE, o, DEFAULT_DEADLINE_MS).catch(
+      (error: unknown) => {
+        throw this.#failure(error, "check the sudo password", DEFAULT_DEADLINE_MS);
+      },
+    );
+    if (result.code !== 0) throw this.#sudoError(result);
   }
 
   async run(script: string, o: RunOptions = {}): Promise<RunResult> {
     const deadlineMs = o.deadlineMs ?? DEFAULT_DEADLINE_MS;
     const command = commandLine(script, this.#sudo);
-    const result = await exec(this.connection.client, command, o, deadlineMs).catch((error: unknown) => {
-      throw this.#failure(error, nameOf(script, o), deadlineMs);
-    });
+    const input = withPassword(o.input, this.#sudo);
+    const result = await exec(this.connection.client, command, { ...o, input }, deadlineMs).catch(
+      (error: unknown) => {
+        throw this.#failure(error, nameOf(script, o), deadlineMs);
+      },
+    );
     if (this.#sudo && result.code !== 0 && SUDO_REFUSALS.test(result.stderr)) throw this.#sudoError(result);
     return result;
   }
@@ -97,10 +109,17 @@ export class Host extends Machine {
   }
 
   #sudoError(result: RunResult): HostError {
+    const hasPassword = this.#sudo && this.#sudo.password !== undefined;
+    const fix = hasPassword
+      ? "Check the sudo password, and that sudoers allows the user all commands"
+      : "Allow the user to run sudo without a password (NOPASSWD in /etc/sudoers.d), set ssh.sudoPassword (--sudo-password-file), or log in as root";
+    const tty = /must have a tty/.test(result.stderr)
+      ? '. Also turn off requiretty for the user: "Defaults:USER !requiretty"'
+      : "";
     return new HostError("sudo", this.target, {
       what: "cannot become root",
-      why: `sudo -n: ${lastLines(result)}`,
-      fix: "Allow the user to run sudo without a password (NOPASSWD in /etc/sudoers.d), or log in as root",
+      why: `sudo ${hasPassword ? "-S" : "-n"}: ${lastLines(result)}`,
+      fix: fix + tty,
     });
   }
 
@@ -114,19 +133,6 @@ export class Host extends Machine {
     return this.failed("unreachable", what, "its SSH server refuses to forward connections", fix, cause);
   }
 }
-
-/**
- * Always POSIX sh with a C locale, whatever the login shell is. `sudo -n` fails instead of asking for a password, and leaves standard
- * input to the command.
- */
-function commandLine(script: string, sudo: boolean): string {
-  const sh = `env LC_ALL=C sh -c ${quote(script)}`;
-  return sudo ? `LC_ALL=C sudo -n -- ${sh}` : sh;
-}
-
-/** What sudo says when it does not run a command at all. */
-const SUDO_REFUSALS =
-  /^sudo: .*(password is required|terminal is required|must have a tty|effective uid is not 0)|is not in the sudoers file|not allowed to execute|sudo: (command )?not found|: sudo: .*not found/m;
 
 /** The connection ended before the command did. */
 class ConnectionLost extends Error {}

@@ -1,10 +1,10 @@
 import type { DaemonClient } from "../api/client";
 import { DAEMON_IMAGE } from "../cluster/defaults";
 import { hostPort } from "../cluster/host";
-import { isUnreadable, loadArchive } from "./archive";
+import { registryOf } from "../cluster/registry-login";
+import { DOCKER_LOAD, isUnreadable, loadArchive } from "./archive";
 import { HostError } from "./errors";
 import { quote, type Machine } from "./machine";
-import { registryOf } from "./network";
 import { basesOf, buildOwnImage, isOwnImage } from "./own-image";
 
 export interface ImageOptions {
@@ -39,11 +39,14 @@ export async function ensureImage(host: Machine, o: ImageOptions): Promise<Image
   return brought.catch((error: unknown) => {
     // The user must correct an archive that can't be read: it may hold other images, too.
     if (!isOwnImage(reference) || isUnreadable(error)) throw error;
-    return build(host, o).catch(() => Promise.reject(neitherPulledNorBuilt(reference, error)));
+    return pullBases(host, o).then(
+      () => buildFromBases(host, o),
+      () => Promise.reject(neitherPulledNorBuilt(reference, error)),
+    );
   });
 }
 
-/** The first error is more useful than the second one. Only what to do is different. */
+/** If the base images are missing, too, the error about the image itself is the more useful one. */
 function neitherPulledNorBuilt(reference: string, error: unknown): Error {
   if (!(error instanceof HostError)) return error as Error;
   const bases = Object.values(basesOf(reference)).join(" and ");
@@ -51,9 +54,17 @@ function neitherPulledNorBuilt(reference: string, error: unknown): Error {
   return new HostError(error.kind, error.target, { what: error.what, why: error.why, fix }, { cause: error });
 }
 
-async function build(host: Machine, { reference, registryAuth, proxy }: ImageOptions): Promise<ImageResult> {
+async function build(host: Machine, o: ImageOptions): Promise<ImageResult> {
+  await pullBases(host, o);
+  return buildFromBases(host, o);
+}
+
+async function pullBases(host: Machine, { reference, registryAuth }: ImageOptions): Promise<void> {
   for (const base of Object.values(basesOf(reference)))
     await pullImage(host, { reference: base, registryAuth });
+}
+
+async function buildFromBases(host: Machine, { reference, proxy }: ImageOptions): Promise<ImageResult> {
   return { how: "made", id: await buildOwnImage(host, { reference, proxy }) };
 }
 
@@ -209,7 +220,8 @@ fetch() {
 
 /** Docker creates no image of that name from an incomplete archive. */
 const LOAD_FETCHED = `
-fetch | docker load >/dev/null
+${DOCKER_LOAD}
+fetch | docker_load
 id=$(${INSPECT}) && echo "$id" && exit
 echo "the image did not arrive complete" >&2
 exit 1

@@ -36,7 +36,7 @@ export {
 } from "./image";
 export { LocalHost } from "./local";
 export { Machine, quote, type HostFile, type RunOptions, type RunResult } from "./machine";
-export { isFromNear, nearRegistry, registryOf } from "./network";
+export { isFromNear, nearRegistry } from "./network";
 export type { LoginOptions, SshOptions } from "./options";
 export { findPeer, lookFor, missingParts, occupantOf, type FoundPeer, type Occupant } from "./peer-on-vm";
 export { ensureDataDirs, ensureMounted, ensureMountFolders } from "./places";

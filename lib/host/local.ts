@@ -1,5 +1,6 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { posix } from "node:path";
+import { decodeText } from "../util/user-text";
 import { messageOf } from "../util/wait";
 import { collectOutput, DeadlineExceeded, sendInput } from "./command-io";
 import { DEFAULT_DEADLINE_MS, Machine, nameOf, quote, type RunOptions, type RunResult } from "./machine";
@@ -41,11 +42,12 @@ export class LocalHost extends Machine {
     }
   }
 
-  /** Content of a file of the host. Throws HostError. */
+  /** Text of a user's file on the host. */
   async readFile(path: string): Promise<string> {
     const absolute = posix.resolve(this.o.cwd ?? "/", path);
     const fix = "Give a file on this VM that root can read";
-    return (await this.check(`cat -- ${quote(absolute)}`, { what: `read ${absolute}`, fix })).stdout;
+    const { stdout } = await this.check(`base64 -- ${quote(absolute)}`, { what: `read ${absolute}`, fix });
+    return decodeText(Buffer.from(stdout, "base64"), absolute);
   }
 }
 

@@ -1,4 +1,5 @@
 import { BlockList, isIP } from "node:net";
+import { registryOf } from "../cluster/registry-login";
 
 /**
  * Whether a host is reached without the proxy. The rules are Docker's (golang.org/x/net/http/httpproxy, Config): NO_PROXY has addresses,
@@ -62,13 +63,6 @@ const LOOPBACK = listOf("127.0.0.0/8", "::1");
 const PRIVATE = listOf(
   "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "169.254.0.0/16", "198.18.0.0/15", "fc00::/7", "fe80::/10",
 );
-
-/** Host of the registry, as Docker reads a reference: the first part, if it looks like a host; otherwise "", Docker's default. */
-export function registryOf(reference: string): string {
-  const first = reference.split("/")[0] ?? "";
-  const isHost = reference.includes("/") && (/[.:]/.test(first) || first === "localhost");
-  return isHost ? first : "";
-}
 
 /** Whether an image comes from a registry in a private network, which has no pull limits. */
 export function isFromNear(reference: string): boolean {

@@ -5,7 +5,7 @@ export interface LoginOptions {
   /** @default 22 */
   readonly port?: number;
   readonly user: string;
-  /** Private key itself, in OpenSSH or PEM form. */
+  /** Private key itself, in a format of key-formats.ts. */
   readonly privateKey?: string;
   /** File with the private key; a leading `~/` is the current user's home directory. */
   readonly privateKeyFile?: string;
@@ -23,8 +23,10 @@ export interface LoginOptions {
 
 /** How to reach a VM and become root on it. */
 export interface SshOptions extends LoginOptions {
-  /** Run commands through `sudo -n`. @default - true unless the user is root */
+  /** Run commands through `sudo`. @default - true unless the user is root */
   readonly sudo?: boolean;
+  /** @default - none: sudo must not ask for one */
+  readonly sudoPassword?: string;
   /** Server to connect through. Its own `hostKey` is checked, too. */
   readonly jump?: LoginOptions;
   /** Seconds to keep trying a VM that doesn't answer: it may still be booting. @default 120 */

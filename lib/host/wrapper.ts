@@ -1,4 +1,4 @@
-import { CONFIG_DIR, DAEMON_CONTAINER, HOST_CLI } from "../cluster/paths";
+import { CONFIG_DIR, DAEMON_CONTAINER, HOST_CLI, HOST_CLI_LINK } from "../cluster/paths";
 import { type Machine, quote } from "./machine";
 
 /** Environment of the containers that the wrapper starts: their own image, and the user's working directory. */
@@ -46,10 +46,11 @@ exec docker run --rm -i $tty --network host --security-opt label=disable \\
 `;
 }
 
-/** Installs the text in $wrapper as the command. */
+/** Installs the text in $wrapper as the command. The link is optional: /usr may be read-only. */
 export const PLACE_COMMAND = `
 printf '%s' "$wrapper" > ${HOST_CLI}.new || exit
 chmod 755 ${HOST_CLI}.new && mv -f ${HOST_CLI}.new ${HOST_CLI} || exit
+[ -e ${HOST_CLI_LINK} ] || ln -s ${HOST_CLI} ${HOST_CLI_LINK} 2>/dev/null || :
 `;
 
 /** Installs the `milvus-onprem` command on a host that has its image. */

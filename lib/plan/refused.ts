@@ -6,6 +6,7 @@ import { minioOf, poolsOf } from "../cluster/pool";
 import { isEmbedded, pulsarHost } from "../cluster/queue";
 import type { ClusterSpec, MinioStorage, PoolSpec, Problem, QueueSpec, S3Storage } from "../cluster/spec";
 import { parityOf, poolFacts } from "../cluster/storage-facts";
+import { fixedSettingRefusals } from "./fixed-settings";
 import { emptiedRefusals, layoutRefusals, onlyEmpties, poolsGone } from "./pools";
 import { portRefusals } from "./ports";
 import { changeLogRefusals, changesLog, lostPulsarHost, lostWord, movedRefusals } from "./queue";
@@ -23,6 +24,7 @@ export function refused(current: ClusterSpec, desired: ClusterSpec): Problem[] {
     ...replacedRefusals(current, desired),
     ...movedRefusals(current, desired),
     ...portRefusals(current, desired),
+    ...fixedSettingRefusals(current, desired),
     ...storageChanges(current, desired),
     ...emptiedRefusals(current, desired),
     ...(changesLog({ from: current, to: desired })
@@ -136,7 +138,6 @@ function differences(current: unknown, desired: unknown, path = ""): Problem[] {
 }
 
 function member(path: string, key: string): string {
-  if (path === "config") return `config["${key}"]`;
   return path === "" ? key : `${path}.${key}`;
 }
 

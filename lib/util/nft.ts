@@ -11,14 +11,14 @@ export function nft(rules: string): Promise<void> {
   child.stdin.end(rules);
   return new Promise((resolve, reject) => {
     child.on("error", reject);
-    child.on("close", (code) => {
-      if (code === 0) resolve();
-      else
-        reject(
-          new Error(
-            `nft failed (${code === null ? `not finished after ${NFT_MS} ms` : `exit code ${code}`}): ${said.trim()}`,
-          ),
-        );
+    child.on("close", (code, signal) => {
+      if (code === 0) return resolve();
+      const end = child.killed
+        ? `not finished after ${NFT_MS} ms`
+        : signal
+          ? `killed by ${signal}`
+          : `exit code ${code}`;
+      reject(new Error(`nft failed (${end}): ${said.trim()}`));
     });
   });
 }

@@ -157,6 +157,24 @@ describe("users other than root", () => {
     ).toEqual([]);
   });
 
+  test("become root with their sudo password, which neither the script nor the process list gets", async () => {
+    const sudoPassword = "open sesame'7";
+    const rule = "Defaults:payer timestamp_timeout=0\\npayer ALL=(ALL) ALL\\n";
+    const user = `useradd -m -s /bin/bash payer && cp -r ~guest/.ssh ~payer && chown -R payer: ~payer && chpasswd`;
+    const made = await lab.exec(lab.vm(1), `${user} && printf '${rule}' >/etc/sudoers.d/payer`, {
+      input: `payer:${sudoPassword}`,
+    });
+    expect(made).toMatchObject({ code: 0 });
+    // admin has NOPASSWD, so sudo leaves the password unread.
+    for (const user of ["payer", "admin"]) {
+      const host = await connect(lab.vm(1), { user, sudoPassword });
+      expect((await host.run("id -un; cat", { input: "input" })).stdout).toBe("root\ninput");
+      expect((await host.run("ps -eo args; env")).stdout).not.toContain("sesame");
+    }
+    const error = await failure(connect(lab.vm(1), { user: "payer", sudoPassword: "wrong" }));
+    expect(error.message).toMatch(/^payer@.*cannot become root: .* 1 incorrect password attempt/s);
+  });
+
   test("get an error with a solution if they can't", async () => {
     const error = await failure((await connect(lab.vm(1), { user: "guest" })).run("true"));
     expect(error.kind).toBe("sudo");

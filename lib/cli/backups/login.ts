@@ -1,7 +1,7 @@
-import { readFile } from "node:fs/promises";
 import type { ClientConfig } from "@zilliz/milvus2-sdk-node";
 import type { MilvusAccess } from "../../backups/portable/context";
 import { connectMilvus, isRefusal } from "../../milvus/client";
+import { readText, unquoted } from "../../util/user-text";
 import { messageOf } from "../../util/wait";
 import { UsageError } from "../exit";
 
@@ -30,7 +30,7 @@ export async function accessTo(at: Elsewhere): Promise<MilvusAccess> {
     throw new UsageError("--user needs --password-file");
   const tls = await tlsOf(at);
   const password = (await read("--password-file", at.passwordFile))?.toString().trim();
-  const token = (await read("--token-file", at.tokenFile))?.toString().trim();
+  const token = await read("--token-file", at.tokenFile).then((text) => text && unquoted(text.toString()));
   const config = { address, tls, ...(token === undefined ? { username: user, password } : { token }) };
   return {
     open: (limits) =>
@@ -71,7 +71,8 @@ async function tlsOf({
 
 async function read(option: string, path: string | undefined): Promise<Buffer | undefined> {
   if (path === undefined) return undefined;
-  return readFile(path).catch((error: unknown) => {
+  const text = await readText(path).catch((error: unknown) => {
     throw new Error(`can't read ${option}: ${messageOf(error)}`);
   });
+  return Buffer.from(text);
 }

@@ -1,10 +1,10 @@
-import { readFile } from "node:fs/promises";
 import type { Command } from "commander";
 import { BucketTarget } from "../../backups/bucket";
 import { s3Client } from "../../backups/s3-client";
 import type { BackupTarget } from "../../backups/target";
 import { checkSecret } from "../../cluster/limits";
 import { parseEndpoint } from "../../cluster/storage";
+import { readText, unquoted } from "../../util/user-text";
 import type { Cluster } from "../cluster";
 import { UsageError } from "../exit";
 import { refuseUnseen } from "./source";
@@ -46,7 +46,7 @@ export async function storeAt(
   if (o.s3KeyFile === undefined) throw new UsageError("s3://…: a store needs keys: give --s3-key-file");
   const read = async (file: string): Promise<string> => {
     refuseUnseen(cluster, file);
-    return readFile(file, "utf8");
+    return readText(file);
   };
   const { accessKey, secretKey } = twoKeys("--s3-key-file", await read(o.s3KeyFile));
   const caPem = o.s3CaFile === undefined ? undefined : await read(o.s3CaFile);
@@ -64,10 +64,24 @@ function refuseStray({ s3Endpoint, s3Region, s3KeyFile, s3CaFile }: StoreOptions
 
 /** Reads the keys of a store from the text of a file. Throws UsageError, whose message has no keys. */
 export function twoKeys(option: string, text: string): { accessKey: string; secretKey: string } {
-  const [accessKey, secretKey, ...more] = text.trim().split(/\s*\n\s*/);
+  const [accessKey, secretKey, ...more] = keysIn(text.trim().split(/\s*\n\s*/)).map(unquoted);
   if (!accessKey || !secretKey || more.length > 0)
-    throw new UsageError(`${option}: the file must have two lines, the access key and its secret`);
+    throw new UsageError(
+      `${option}: the file must have two lines, the access key and its secret, or be the CSV file or one profile of AWS`,
+    );
   const wrong = checkSecret(accessKey) ?? checkSecret(secretKey);
   if (wrong !== undefined) throw new UsageError(`${option}: ${wrong}`);
   return { accessKey, secretKey };
+}
+
+/** The AWS console's CSV file has a header. A credentials file, an env file and the CSV file of root keys have `name=value` lines. */
+function keysIn(lines: readonly string[]): readonly string[] {
+  const names = [/^(aws)?accesskeyid$/, /^(aws)?secret(access)?key$/];
+  const folded = (name: string): string => name.toLowerCase().replace(/^export |[^a-z]/g, "");
+  const [header = [], ...rows] = lines.map((line) => line.split(","));
+  const columns = names.map((name) => header.findIndex((cell) => name.test(folded(cell))));
+  if (!columns.includes(-1)) return rows.flatMap((row) => columns.map((column) => row[column] ?? ""));
+  const settings = lines.map((line) => line.split(/=(.*)/));
+  const named = names.flatMap((name) => settings.filter(([key = ""]) => name.test(folded(key))));
+  return named.length > 0 ? named.map(([, value = ""]) => value) : lines;
 }

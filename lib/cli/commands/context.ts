@@ -1,8 +1,7 @@
 import { X509Certificate } from "node:crypto";
-import { readFile } from "node:fs/promises";
-import { text as readAll } from "node:stream/consumers";
 import type { Command } from "commander";
 import { ownMember } from "../../cluster/own-member";
+import { readStream, readText, unquoted } from "../../util/user-text";
 import { contextCluster } from "../connection";
 import { learnContext, parseContextExport } from "../contexts/learn";
 import { changeContexts, type Context, type Contexts, readContexts } from "../contexts/store";
@@ -70,12 +69,12 @@ async function given(name: string, endpoint: string | undefined, o: AddOptions):
 /** The token is never an argument, because every user of a machine can see arguments. */
 async function tokenFrom({ tokenFile }: AddOptions): Promise<string> {
   const token = tokenFile === undefined ? process.env[TOKEN_VARIABLE] : await contentOf(tokenFile);
-  if (token?.trim()) return token.trim();
+  if (token?.trim()) return unquoted(token);
   throw new UsageError(`no token: give --token-file (- for standard input) or set ${TOKEN_VARIABLE}`);
 }
 
 function contentOf(file: string): Promise<string> {
-  return file === "-" ? readAll(process.stdin) : readFile(file, "utf8");
+  return file === "-" ? readStream(process.stdin) : readText(file);
 }
 
 /** Terraform may reach peers through SSH that this machine can't reach directly. */

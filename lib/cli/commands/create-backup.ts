@@ -3,6 +3,7 @@ import type { Job } from "../../api/wire";
 import { STRATEGIES } from "../../cluster/milvus-backup";
 import { BACKUP_ENGINES } from "../../cluster/spec";
 import { names } from "../arguments";
+import { UsageError } from "../exit";
 import { jobCommand } from "../jobs/run";
 import { facts } from "../table";
 
@@ -18,7 +19,8 @@ export function addCreateBackup(program: Command): void {
   const command = program
     .command("create-backup")
     .description("back up Milvus' data, with a snapshot of etcd and the cluster's spec")
-    .option("--name <name>", "default: the time and the id of the job")
+    .argument("[name]", "name of the backup; default: the time and the id of the job")
+    .option("--name <name>", "the same as the argument")
     .option(
       "--collections <names>",
       "only these: collection or database/collection, separated by commas",
@@ -38,10 +40,11 @@ export function addCreateBackup(program: Command): void {
       ).choices(STRATEGIES),
     );
   jobCommand<CreateOptions>(command, {
-    request: ({ name, collections, databases, engine, strategy }) => ({
-      type: "create-backup",
-      params: { name, collections, databases, engine, strategy },
-    }),
+    request: ({ name, collections, databases, engine, strategy }, given = name) => {
+      if (name !== undefined && given !== name)
+        throw new UsageError("give the name once: as the argument, or with --name");
+      return { type: "create-backup", params: { name: given, collections, databases, engine, strategy } };
+    },
     text: resultText,
   });
 }

@@ -12,17 +12,11 @@ import { type PendingCluster, PENDING_CLUSTER_FILE } from "../../daemon/joining/
 import { joinTokenFor, joinTokenSeal } from "../../daemon/joining/join-request";
 import { obstacleTo } from "../../daemon/virtual-ip/host-address";
 import { cleanHost, type Machine, type PeerPapers } from "../../host";
-import { wholeNumber } from "../arguments";
+import { collect, wholeNumber } from "../arguments";
+import { unquoted } from "../../util/user-text";
 import { UsageError } from "../exit";
 import { moment } from "../format";
-import {
-  collect,
-  imageOption,
-  outputOption,
-  registryOption,
-  waitOptions,
-  type WaitOptions,
-} from "../options";
+import { imageOption, outputOption, registryOption, waitOptions, type WaitOptions } from "../options";
 import { type OutputFormat, print } from "../output";
 import { facts } from "../table";
 import { backupFiles, type BackupFiles, backupOptions, type BackupOptions, backupsOf } from "../vm/backups";
@@ -160,7 +154,8 @@ async function secretFiles({ machine }: ThisVm, o: InitOptions): Promise<GivenSe
     throw new UsageError("--registry-user and --registry-password-file go together");
   }
   const read = async (path: string): Promise<string> => (await machine.readFile(path)).trim();
-  const alertWebhookUrl = o.alertWebhookFile === undefined ? undefined : await read(o.alertWebhookFile);
+  const alertWebhookUrl =
+    o.alertWebhookFile === undefined ? undefined : unquoted(await read(o.alertWebhookFile));
   const wrong = alertWebhookUrl === undefined ? undefined : checkWebhookUrl(alertWebhookUrl);
   if (wrong !== undefined) throw new UsageError(`--alert-webhook-file: ${wrong}`);
   if (o.registryUser === undefined) return { alertWebhookUrl };

@@ -4,13 +4,11 @@ import { readSshTarget } from "../../cluster/ssh-target";
 import { checkImage } from "../../cluster/validators";
 import { ensureDocker, ensureImage, Host, type ImageResult, placeCommand, type SshOptions } from "../../host";
 import { EXIT, UsageError } from "../exit";
-import { collect, outputOption } from "../options";
+import { outputOption } from "../options";
 import { note, type OutputFormat, print } from "../output";
-import { sshTargets } from "../remote";
+import { type RemoteOptions, sshOptions, sshTargets } from "../ssh-options";
 
-interface InstallOptions {
-  readonly identityFile?: string;
-  readonly hostKey?: readonly string[];
+interface InstallOptions extends RemoteOptions {
   readonly installDocker: boolean;
   readonly archive?: string;
   readonly image: string;
@@ -23,12 +21,11 @@ interface Installed {
 }
 
 export function addInstall(program: Command): void {
-  program
+  const command = program
     .command("install")
     .description("put the milvus-onprem command on VMs, over SSH; then init and join work there")
-    .argument("<user@host...>", "VMs, each user@host or user@host:port")
-    .option("-i, --identity-file <file>", "private key")
-    .option("--host-key <key>", "expected host key, one for each VM", collect)
+    .argument("<user@host...>", "VMs, each user@host or user@host:port");
+  sshOptions(command, "VM")
     .option("--install-docker", "install Docker if a VM has none", false)
     .option("--archive <file>", "archive made by `milvus-onprem bundle`, for VMs without internet access")
     .option("--image <reference>", "image of the daemon, if you have it in your own registry", DAEMON_IMAGE)
@@ -45,7 +42,7 @@ async function install(vms: readonly string[], o: InstallOptions): Promise<numbe
   const odd = vms.find((vm) => readSshTarget(vm) === undefined);
   if (odd !== undefined)
     throw new UsageError(`"${odd}" is not a valid VM: expected user@host or user@host:port`);
-  const targets = sshTargets({ ssh: vms, identityFile: o.identityFile, hostKey: o.hostKey });
+  const targets = await sshTargets({ ...o, ssh: vms });
   const ended = await Promise.allSettled(targets.map((target) => installOn(target, o)));
   const failures = ended.flatMap((end) => (end.status === "rejected" ? [end.reason as Error] : []));
   for (const { message } of failures) note(`error: ${message}`);

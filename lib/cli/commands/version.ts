@@ -8,7 +8,9 @@ import { connectCluster, NoCluster } from "../connection";
 import { EXIT, UsageError } from "../exit";
 import { type ClusterCommandOptions, clusterOptions } from "../options";
 import { note, print } from "../output";
-import { forwarded, isRemote, runRemotely } from "../remote";
+import { forwarded } from "../forward";
+import { runRemotely } from "../remote";
+import { isRemote } from "../ssh-options";
 import { table } from "../table";
 
 interface Versions {

@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { chmod, mkdir, readFile, rename, stat, writeFile } from "node:fs/promises";
+import { chmod, mkdir, rename, stat, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { quote } from "../../host/machine";
+import { readText } from "../../util/user-text";
 
 /** How to reach one cluster from here. */
 export interface Context {
@@ -51,9 +52,11 @@ export async function readContexts(): Promise<Contexts> {
       `${path} holds tokens and can be read by others (mode ${mode}): run chmod 600 ${quote(path)}, and rotate the tokens if other people use this machine`,
     );
   }
-  const found = schema.safeParse(parse(await readFile(path, "utf8")));
+  const found = schema.safeParse(parse(await readText(path)));
   if (found.success) return found.data;
-  throw new Error(`${path} is damaged: remove it, and add the contexts again`);
+  throw new Error(
+    `${path} is damaged: correct its JSON. It may hold the only copy of a token, so keep a copy if you add the contexts again`,
+  );
 }
 
 /** Replaces the whole file at once. Other users can never read it. */

@@ -1,7 +1,8 @@
-import { readFile } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { z } from "zod";
+import { NotText, readStream, readText } from "../../util/user-text";
 import { UsageError } from "../exit";
+import { mistyped } from "./plan-types";
 
 /** What a review reads of `terraform show -json PLANFILE`: https://developer.hashicorp.com/terraform/internals/json-format */
 export interface Plan {
@@ -18,7 +19,7 @@ export interface Plan {
 const values = z.record(z.string(), z.unknown());
 
 const changed = z.object({
-  mode: z.string(),
+  mode: z.enum(["managed", "data", "ephemeral"]),
   type: z.string(),
   change: z.object({ actions: z.string().array() }),
 });
@@ -29,7 +30,7 @@ const resourceChange = z.object({
   /** Key of an object that a replacement has left behind. */
   deposed: z.string().optional(),
   change: z.object({
-    actions: z.string().array(),
+    actions: z.enum(["no-op", "read", "create", "update", "delete", "forget"]).array().min(1),
     before: values.nullish(),
     after: values.nullish(),
     after_unknown: z.unknown(),
@@ -66,17 +67,29 @@ export function parsePlan(text: string, source: string): Plan {
   return {
     ours: changes
       .filter((_, i) => isOurs[i])
-      .map((c) => read(resourceChange, c, `${source}: a milvus resource`)),
+      .map((c) => checked(read(resourceChange, c, `${source}: a milvus resource`), source)),
     others: managed.filter(({ mode, change }, i) => mode === "managed" && !isOurs[i] && acts(change)).length,
     errored,
     incomplete: !complete,
   };
 }
 
+function checked(resource: ResourceChange, source: string): ResourceChange {
+  const { actions, before, after } = resource.change;
+  const problem =
+    mistyped(resource.type, before, "before") ??
+    mistyped(resource.type, after, "after") ??
+    (actions.includes("update") && !(before && after) ? "an update needs before and after" : undefined);
+  if (problem === undefined) return resource;
+  throw new Error(`${source}: ${resource.address} has an unexpected format: ${problem}. ${HOW}`);
+}
+
 const HOW = "Make it with: terraform plan -out plan && terraform show -json plan > plan.json";
 
+const notJson = (source: string): string => `${source} is a plan file, not its JSON. ${HOW}`;
+
 function parsed(text: string, source: string): unknown {
-  if (text.startsWith("PK")) throw new Error(`${source} is a plan file, not its JSON. ${HOW}`);
+  if (text.startsWith("PK")) throw new Error(notJson(source));
   if (text.trim() === "") throw new Error(`${source} is empty. ${HOW}`);
   try {
     return JSON.parse(text);
@@ -110,26 +123,19 @@ export async function readPlan(
   file: string | undefined,
   stdin: Readable & { isTTY?: boolean },
 ): Promise<Plan> {
-  if (file !== undefined && file !== "-") return parsePlan(await fileText(file), file);
+  if (file !== undefined && file !== "-") return parsePlan(await textOf(file, readText(file)), file);
   if (file === undefined && stdin.isTTY)
     throw new UsageError(
       "no plan: name a file, or pipe one in: terraform show -json plan | milvus-onprem review",
     );
-  return parsePlan(await all(stdin), "standard input");
+  return parsePlan(await textOf("standard input", readStream(stdin)), "standard input");
 }
 
-async function fileText(file: string): Promise<string> {
-  try {
-    return await readFile(file, "utf8");
-  } catch (error) {
-    throw new Error(`cannot read the plan: ${(error as Error).message}`);
-  }
-}
-
-async function all(stream: Readable): Promise<string> {
-  const parts: Buffer[] = [];
-  for await (const part of stream) parts.push(Buffer.from(part as Buffer | string));
-  return Buffer.concat(parts).toString("utf8");
+async function textOf(source: string, reading: Promise<string>): Promise<string> {
+  return reading.catch((error: Error) => {
+    const isPlanFile = error instanceof NotText && error.isZip;
+    throw new Error(isPlanFile ? notJson(source) : `cannot read the plan: ${error.message}`);
+  });
 }
 
 /** What a plan does to a resource. */

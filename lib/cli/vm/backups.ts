@@ -3,10 +3,9 @@ import { checkAgeIdentity } from "../../cluster/age";
 import type { ExternalSecrets } from "../../cluster/secrets";
 import type { BackupsInput, BackupTargetInput, KeepSpec } from "../../cluster/spec";
 import type { LocalHost } from "../../host";
-import { pairs } from "../arguments";
+import { collect, pairs } from "../arguments";
 import { twoKeys } from "../backups/store";
 import { UsageError } from "../exit";
-import { collect } from "../options";
 
 /** Options of `init` about backups. */
 export interface BackupOptions {

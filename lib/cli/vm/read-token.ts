@@ -1,7 +1,6 @@
-import { text } from "node:stream/consumers";
-import { Writable } from "node:stream";
-import { createInterface } from "node:readline/promises";
 import { joinTokenEnd } from "../../api/token";
+import { readStream, unquoted } from "../../util/user-text";
+import { askSecret } from "../ask-secret";
 import { UsageError } from "../exit";
 import { note } from "../output";
 import type { ThisVm } from "./this-vm";
@@ -19,7 +18,7 @@ export async function readToken(
   file: string | undefined,
   stdin: NodeJS.ReadableStream & { isTTY?: boolean } = process.stdin,
 ): Promise<string> {
-  const token = (await find(vm, given, file, stdin)).trim();
+  const token = unquoted(await find(vm, given, file, stdin));
   if (token === "") throw new UsageError("the token is empty");
   if (given === token) note(VISIBLE);
   if (joinTokenEnd(token) === undefined) note(TOO_MIGHTY);
@@ -35,26 +34,9 @@ async function find(
   if (given !== undefined && file !== undefined)
     throw new UsageError("give the token only once: as the second argument, or with --token-file");
   const source = given ?? file;
-  if (source === "-") return text(stdin);
+  if (source === "-") return readStream(stdin);
   if (file !== undefined) return machine.readFile(file);
   if (given !== undefined) return given;
   if (stdin.isTTY) return askSecret("Token (it is not shown): ", stdin);
   throw new UsageError("give the token: - reads it from standard input, --token-file from a file");
-}
-
-async function askSecret(question: string, input: NodeJS.ReadableStream = process.stdin): Promise<string> {
-  const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const line = createInterface({ input, output: nowhere, terminal: true });
-  const gone = new AbortController();
-  // Without this, the question would stay open for ever after Ctrl-C or Ctrl-D.
-  for (const event of ["SIGINT", "close"]) line.once(event, () => gone.abort());
-  process.stderr.write(question);
-  try {
-    return await line.question("", { signal: gone.signal });
-  } catch {
-    throw new UsageError("nothing was entered; nothing has been changed");
-  } finally {
-    line.close();
-    process.stderr.write("\n");
-  }
 }

@@ -29,12 +29,14 @@ export function secretSettings(config?: readonly string[]): [key: string, value:
   return Object.entries(pairs("--config", config)).filter(([key]) => holdsSecret(key));
 }
 
-/** One setting per line; comments start with #. An error doesn't quote the line, which may hold a key. */
+/** One setting per line, as in a .env file: a value may be quoted, and a comment starts with # after white space. An error doesn't quote the line, which may hold a key. */
 function settingsIn(text: string): string[] {
   return text.split("\n").flatMap((line, i) => {
     const setting = line.trim();
     if (setting === "" || setting.startsWith("#")) return [];
-    if (/^[^\s=]+=/.test(setting)) return [setting];
+    const [, key, quoted, plain] =
+      /^([^\s=]+)\s*=\s*(?:("[^"]*"|'[^']*')|(.*?))(?:\s+#.*)?$/.exec(setting) ?? [];
+    if (key !== undefined) return [`${key}=${quoted?.slice(1, -1) ?? plain}`];
     throw new UsageError(`--config-file: line ${i + 1} is not key=value`);
   });
 }

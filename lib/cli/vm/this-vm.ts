@@ -22,11 +22,11 @@ import {
   LocalHost,
   type Machine,
   type PeerPapers,
-  registryOf,
   startDaemon,
   WRAPPER_CWD,
   WRAPPER_IMAGE,
 } from "../../host";
+import { registryOf } from "../../cluster/registry-login";
 import { UsageError } from "../exit";
 
 /** The name of a VM, and where the others reach it. */

@@ -1,6 +1,6 @@
 import type * as z from "zod";
 import { checkCommonValue } from "../common-config";
-import { checkConfigKey, holdsSecret, isKnownKey, mayBeNewer } from "../config-keys";
+import { checkConfigKey, checkNesting, holdsSecret, isKnownKey, mayBeNewer } from "../config-keys";
 import type { Family } from "../families";
 import { fieldOf } from "../schema/field";
 import { images, settings } from "../schema/settings";
@@ -86,7 +86,10 @@ export function checkConfig(spec: Config, family: Family): Problem[] {
 
 const EXPOSED = "everybody who sees a plan can read this value; set it in secretConfig instead";
 
-function checkKey(path: string, key: string, { version }: Config, family: Family): Problem[] {
+function checkKey(path: string, key: string, spec: Config, family: Family): Problem[] {
+  const { version, config, secretConfig = [] } = spec;
+  const nesting = checkNesting(key, [...Object.keys(config), ...secretConfig], family);
+  if (nesting !== undefined) return [error(path, nesting)];
   if (!mayBeNewer(key, version, family)) return errorIf(path, checkConfigKey(key, family));
   return [warning(path, `this release doesn't know the key; Milvus ignores it if ${version} doesn't either`)];
 }

@@ -89,8 +89,8 @@ natsmq.server.monitor.debug natsmq.server.monitor.logFile natsmq.server.monitor.
 natsmq.server.monitor.logTime natsmq.server.monitor.trace natsmq.server.port natsmq.server.retention.maxAge
 natsmq.server.retention.maxBytes natsmq.server.retention.maxMsgs natsmq.server.storeDir
 proxy.accessLog.cacheSize proxy.accessLog.enable proxy.accessLog.filename
-proxy.accessLog.formatters.base.format proxy.accessLog.formatters.query.format
-proxy.accessLog.formatters.query.methods proxy.accessLog.localPath proxy.accessLog.maxBackups
+proxy.accessLog.formatters.*
+proxy.accessLog.localPath proxy.accessLog.maxBackups
 proxy.accessLog.maxSize proxy.accessLog.minioEnable proxy.accessLog.remoteMaxTime proxy.accessLog.remotePath
 proxy.accessLog.rotatedTime proxy.checkQueryNodeHealthInterval proxy.connectionCheckIntervalSeconds
 proxy.connectionClientInfoTTLSeconds proxy.costMetricsExpireTime proxy.ginLogSkipPaths proxy.ginLogging

@@ -28,7 +28,7 @@ internaltls.serverPemPath internaltls.sni knowhere.DISKANN.build.max_degree
 knowhere.DISKANN.build.pq_code_budget_gb_ratio knowhere.DISKANN.build.search_cache_budget_gb_ratio
 knowhere.DISKANN.build.search_list_size knowhere.DISKANN.search.beam_width_ratio knowhere.enable
 metastore.maxEtcdTxnNum minio.gcpCredentialJSON mq.dispatcher.maxPositionGapInMinutes
-proxy.accessLog.formatters.search.format proxy.accessLog.formatters.search.methods proxy.dclConcurrency
+proxy.dclConcurrency
 proxy.ddlConcurrency proxy.enableCachedServiceProvider proxy.http.enableWebUI proxy.http.requestTimeoutMs
 proxy.maxResultEntries proxy.maxTextLength proxy.slowLogSpanInSeconds queryCoord.balanceChannelBatchSize
 queryCoord.balanceCheckCollectionMaxCount queryCoord.balanceSegmentBatchSize queryCoord.balanceTriggerOrder

@@ -66,7 +66,7 @@ knowhere.AISAQ.search.beam_width_ratio log.asyncWrite.bufferSize log.asyncWrite.
 log.asyncWrite.enable log.asyncWrite.flushInterval log.asyncWrite.maxBytesPerLog
 log.asyncWrite.nonDroppableLevel log.asyncWrite.pendingLength log.asyncWrite.stopTimeout minio.maxConnections
 minio.ssl.tlsMinVersion minio.ssl.useCRC32C mixCoord.enableActiveStandby
-proxy.accessLog.formatters.upsert.format proxy.accessLog.formatters.upsert.methods proxy.http.enableHSTS
+proxy.http.enableHSTS
 proxy.http.hstsIncludeSubDomains proxy.http.hstsMaxAge proxy.maxArrayCapacity
 proxy.maxCollectionDescriptionLength proxy.maxRoleDescriptionLength proxy.maxUserDescriptionLength
 proxy.nameValidation.allowedChars proxy.partialResultRequiredDataRatio proxy.resolveAliasForPrivilege

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { peerOf } from "../../cluster/host";
+import { logsInFor } from "../../cluster/registry-login";
 import { nearRegistry } from "../../host/network";
 import { peerImages } from "../../render";
 import { DeadlineError, messageOf } from "../../util/wait";
@@ -89,7 +90,7 @@ async function pulledNearby(
 
 /** While this peer pulls, others wait to copy the image from it. */
 async function pullOnce(
-  { adapters, registryAuth, signal }: PullContext,
+  { spec, adapters, registryAuth, signal }: PullContext,
   reference: string,
   stall: Stall,
   tell: (at: string) => void,
@@ -103,7 +104,12 @@ async function pullOnce(
   tell("asking the registry");
   try {
     await stall.watch(signal, (either) =>
-      adapters.docker.images.pull(reference, registryAuth, either, onProgress),
+      adapters.docker.images.pull(
+        reference,
+        logsInFor(spec, reference) ? registryAuth : undefined,
+        either,
+        onProgress,
+      ),
     );
   } finally {
     adapters.imageCopies.coming(reference, undefined);

@@ -5,12 +5,12 @@ import { ADVISED_CLOCK_OFFSET_MS, MAX_CLOCK_OFFSET_MS } from "./requirements";
 /** A peer, as findings name it, and what is known of its VM. */
 export interface PeerFacts {
   readonly name: string;
-  readonly facts: Pick<HostFacts, "hostname" | "machineId" | "clock">;
+  readonly facts: Pick<HostFacts, "hostname" | "machineId" | "clock"> & Partial<Pick<HostFacts, "arch">>;
 }
 
-/** Problems that only a comparison of VMs shows: equal host names, clones, clocks that differ. */
+/** Problems that only a comparison of VMs shows: equal host names, clones, architectures and clocks that differ. */
 export function compareHosts(peers: readonly PeerFacts[]): Finding[] {
-  return [...hostnames(peers), ...machineIds(peers), ...clocks(peers)];
+  return [...hostnames(peers), ...machineIds(peers), ...architectures(peers), ...clocks(peers)];
 }
 
 function hostnames(peers: readonly PeerFacts[]): Finding[] {
@@ -28,6 +28,21 @@ function machineIds(peers: readonly PeerFacts[]): Finding[] {
       "Check that the addresses lead to different VMs; on a clone: rm /etc/machine-id && systemd-machine-id-setup";
     return warning("same-machine-id", "peers have the same machine id", why, fix);
   });
+}
+
+function architectures(peers: readonly PeerFacts[]): Finding[] {
+  const known = peers.filter(({ facts }) => facts.arch);
+  if (new Set(known.map(({ facts }) => facts.arch)).size < 2) return [];
+  const list = known.map(({ name, facts }) => `${name} is ${facts.arch}`).join(", ");
+  const why = `${list}; peers copy images from each other, and the object store needs the same binary on all of them`;
+  return [
+    error(
+      "mixed-architectures",
+      "the peers have different CPU architectures",
+      why,
+      "Use VMs of one architecture",
+    ),
+  ];
 }
 
 /** Groups of two and more peers with the same value. */

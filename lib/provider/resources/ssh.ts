@@ -13,7 +13,7 @@ const login = {
   private_key: string({
     optional: true,
     sensitive: true,
-    description: "Private key itself, in OpenSSH or PEM format. Default: none.",
+    description: "Private key itself, in OpenSSH, PEM (PKCS#1, PKCS#8) or PuTTY format. Default: none.",
   }),
   private_key_file: string({
     optional: true,
@@ -42,8 +42,13 @@ const ssh = {
   ...login,
   sudo: bool({
     optional: true,
+    description: "Run commands with sudo. Default: true unless the user is root.",
+  }),
+  sudo_password: string({
+    optional: true,
+    sensitive: true,
     description:
-      "Run commands with sudo, which must not ask for a password. Default: true unless the user is root.",
+      "The user's password for sudo. It is only sent over standard input. Default: none, sudo must not ask for one.",
   }),
   timeout_seconds: number({
     optional: true,
@@ -84,6 +89,7 @@ export function sshOptions(model: SshModel, o: ReachOptions): SshOptions {
   return {
     ...loginOptions(model, o.address, o.recordedHostKey),
     sudo: model.sudo ?? undefined,
+    sudoPassword: model.sudo_password ?? undefined,
     timeoutSeconds: o.timeoutSeconds ?? model.timeout_seconds ?? undefined,
     jump: model.jump ? loginOptions(model.jump, "", o.recordedJumpHostKey) : undefined,
   };

@@ -5,6 +5,7 @@ import {
   DAEMON_CONTAINER,
   DEFAULT_DATA_ROOT,
   HOST_CLI,
+  HOST_CLI_LINK,
   RUN_DIR,
 } from "../../../lib/cluster/paths";
 import { startServer, type TestServer, type TestServerOptions } from "../../unit/host/ssh-server";
@@ -67,7 +68,7 @@ const PROGRAMS = {
 const FOLDERS = ["bin", "images", "containers", "services", "usr/local/bin", "tmp"];
 
 /** Paths in commands that are replaced by paths in the VM's directory. */
-const PLACES = [CONFIG_DIR, DEFAULT_DATA_ROOT, RUN_DIR, HOST_CLI];
+const PLACES = [CONFIG_DIR, DEFAULT_DATA_ROOT, RUN_DIR, HOST_CLI, HOST_CLI_LINK];
 
 export interface FakeVmOptions {
   readonly name: string;

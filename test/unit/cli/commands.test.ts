@@ -2,7 +2,7 @@ import type { StatusReply } from "../../../lib/api/wire";
 import { smokeText } from "../../../lib/cli/commands/smoke";
 import { serviceText, statusExit, statusText } from "../../../lib/cli/commands/status";
 import { main } from "../../../lib/cli/main";
-import { parseSshTarget, sshTargets } from "../../../lib/cli/remote";
+import { parseSshTarget, sshTargets } from "../../../lib/cli/ssh-options";
 
 const STATUS: StatusReply = {
   cluster: { id: "c1", name: "vectors", version: "v2.3.5", generation: 1 },
@@ -120,13 +120,13 @@ describe("--ssh", () => {
   test.each(["198.18.0.11", "root@", "root@a:0", "root@a:70000", "root@a:b"])("refuses %s", (text) => {
     expect(() => parseSshTarget(text)).toThrow(`--ssh ${text}: expected user@host`);
   });
-  test("gives each VM the host key at the same position, and refuses too few keys", () => {
+  test("gives each VM the host key at the same position, and refuses too few keys", async () => {
     const ssh = ["root@a", "root@b"];
-    expect(sshTargets({ ssh, hostKey: ["SHA256:x", "SHA256:y"] }).map((t) => t.hostKey)).toEqual([
+    expect((await sshTargets({ ssh, hostKey: ["SHA256:x", "SHA256:y"] })).map((t) => t.hostKey)).toEqual([
       "SHA256:x",
       "SHA256:y",
     ]);
-    expect(() => sshTargets({ ssh, hostKey: ["SHA256:x"] })).toThrow(
+    await expect(sshTargets({ ssh, hostKey: ["SHA256:x"] })).rejects.toThrow(
       "--host-key is given 1 times for 2 --ssh",
     );
   });

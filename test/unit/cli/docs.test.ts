@@ -7,7 +7,18 @@ const ROOT = join(__dirname, "../../..");
 const text = readFileSync(join(ROOT, "docs/cli.md"), "utf8");
 const byHand = readFileSync(join(ROOT, "docs/by-hand.md"), "utf8");
 /** The docs describe these once for all commands. */
-const COMMON = new Set(["--output", "--context", "--ssh", "--identity-file", "--host-key", "--detach"]);
+const COMMON = new Set([
+  "--output",
+  "--context",
+  "--ssh",
+  "--identity-file",
+  "--host-key",
+  "--jump",
+  "--jump-host-key",
+  "--passphrase-file",
+  "--sudo-password-file",
+  "--detach",
+]);
 
 /** The options of these commands may be in docs/by-hand.md. */
 const BY_HAND = ["init", "join", "preflight", "teardown"];

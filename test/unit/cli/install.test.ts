@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { imagesOf } from "../../../lib/cli/commands/bundle";
 import { main } from "../../../lib/cli/main";
-import { hostWrapper } from "../../../lib/host";
+import { hostWrapper, placeCommand } from "../../../lib/host";
 import { DAEMON_IMAGE } from "../../../lib/cluster/defaults";
 import { fakeDocker } from "../host/fake-docker";
 import { ED25519 } from "../host/ssh-server";
@@ -72,4 +72,21 @@ test("a bundle for a private registry only has images from there", () => {
     `registry.example/${DAEMON_IMAGE}`,
   );
   expect(images.filter((image) => !image.startsWith("registry.example/"))).toEqual([]);
+});
+
+test("a bundle for an upgrade has the version in between, and the old message queue", () => {
+  const images = imagesOf({ milvusVersion: "v3.0.5", from: "v2.5.27" }, DAEMON_IMAGE);
+  const milvus = images.flatMap((image) => /^milvusdb\/milvus:(.*)/.exec(image)?.[1] ?? []);
+  expect(milvus.sort()).toEqual(["v2.5.27", "v2.6.27", "v3.0.5"]);
+  expect(images).toContainEqual(expect.stringContaining("pulsar"));
+});
+
+test("a bundle for Milvus 2.6 has Pulsar on request", () => {
+  const images = imagesOf({ milvusVersion: "v2.6.27", pulsar: true }, DAEMON_IMAGE);
+  expect(images).toContainEqual(expect.stringContaining("pulsar"));
+});
+
+test("the command has a link in /usr/bin, where RHEL's sudo finds it", async () => {
+  await placeCommand(local.host, DAEMON_IMAGE);
+  expect(readFileSync(join(local.dir, "usr/bin/milvus-onprem"), "utf8")).toContain(DAEMON_IMAGE);
 });

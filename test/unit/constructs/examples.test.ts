@@ -78,6 +78,13 @@ const EXAMPLES: Record<string, string[]> = {
     "terraform_data.vm-2",
     "terraform_data.vm-3",
   ],
+  "from-vm-resources": [
+    ...THREE,
+    "output.endpoint",
+    "terraform_data.vm-1",
+    "terraform_data.vm-2",
+    "terraform_data.vm-3",
+  ],
   "external-s3": [
     ...THREE,
     "output.endpoints",

@@ -26,6 +26,13 @@ const lockedNull = (
 `;
 
 describe("lockFile", () => {
+  it("keeps the locks of other providers in a file with CRLF, a BOM, or no last line break", () => {
+    const required = [{ source: "null", version: "3.2.4" }];
+    const clean = lockedNull("3.2.4");
+    for (const saved of [clean.replaceAll("\n", "\r\n"), `\uFEFF${clean}`, clean.trim()])
+      expect(lockFile(saved, own, required)).toBe(lockFile(clean, own, required));
+  });
+
   it("locks our provider, and lists the others in a comment, which only cdktf reads", () => {
     expect(lockFile("", own, [own, { source: "null", version: "3.2.4" }, { source: "acme/cloud" }]))
       .toMatchInlineSnapshot(`

@@ -4,7 +4,7 @@ import {
   ExternalKafka,
   ExternalPulsar,
   ExternalS3,
-  type MilvusCluster,
+  MilvusCluster,
   type MilvusClusterProps,
   MinioHostPools,
   MinioWidePool,
@@ -23,7 +23,7 @@ import { peerAttributes } from "../../../lib/provider/resources/peer/schema";
 import { status } from "../../../lib/provider/resources/status";
 import { newCluster, newStack, synth } from "./support";
 
-const login: Required<Omit<SshProps, "jump" | "sudo" | "timeoutSeconds">> = {
+const login: Required<Omit<SshProps, "jump" | "sudo" | "sudoPassword" | "timeoutSeconds">> = {
   user: "ops",
   host: "198.18.8.1",
   port: 22,
@@ -189,7 +189,7 @@ function everything([storage, queue, target]: (typeof parts)[number]) {
   const stack = newStack();
   const backups = { ...everyProp.backups, ...(target && { target }) };
   const cluster = newCluster(stack, { ...everyProp, backups });
-  const ssh = { ...login, sudo: true, timeoutSeconds: 10, jump: login };
+  const ssh = { ...login, sudo: true, sudoPassword: "p", timeoutSeconds: 10, jump: login };
   const proxy = "http://proxy.example:3128";
   const peer = new Peer(cluster, "peer-1", { address: "198.18.0.11", ssh, roles: ["query"], proxy });
   storage(cluster, peer);
@@ -233,4 +233,162 @@ it.each<[string, Attributes]>([
     return emitted(Object.fromEntries(own), attributes);
   });
   expect([...new Set(said)].sort()).toEqual(settable(attributes).sort());
+});
+
+/** Every property of every construct, with the arguments that the program above gives. */
+describe("every property is checked at run time", () => {
+  type Props = Record<string, unknown>;
+  type Constructor = new (scope: never, id: string, props: never) => { node: { path: string } };
+  const stack = newStack();
+  const cluster = newCluster(stack);
+  const peer = new Peer(cluster, "peer", { address: "198.18.0.11" });
+  const ssh = { ...login, sudo: true, sudoPassword: "p", timeoutSeconds: 10, jump: login };
+  const drives = {
+    peers: [peer],
+    drivesPerPeer: 1,
+    mountPoints: ["/mnt/a"],
+    driveGib: 1,
+    parity: 1,
+    bucket: "b",
+  };
+  const s3 = {
+    ...everyProp.backups.target!.s3,
+    prefix: undefined,
+    rootPath: "r",
+    auth: "keys",
+    provider: "aws",
+  };
+  const { authentication, clientTls, internalTls, firewall } = everyProp;
+  const grouped = {
+    ssh,
+    security: { authentication, clientTls, internalTls, firewall },
+    timeouts: { create: 1, update: 1, delete: 1 },
+    importFrom: { tokenFile: "/t", caKeyFile: "/k" },
+  };
+  const failover = { host: peer, afterSeconds: 60 };
+  const programs: [Constructor, Props, required: string[]][] = [
+    [
+      MilvusCluster,
+      { version: "2.6.27", ...everyProp, ...grouped },
+      ["version", "ssh.jump.user", "registryAuth.username", "registryAuth.password", "restoreFrom.backup"]
+        .concat(
+          "firewall.clients",
+          "security.firewall.clients",
+          "importFrom.tokenFile",
+          "backups.encryption.ageIdentity",
+        )
+        .concat(["endpoint", "bucket", "accessKey", "secretKey"].map((name) => `backups.target.s3.${name}`)),
+    ],
+    [
+      Peer,
+      {
+        address: "a",
+        name: "n",
+        ssh,
+        roles: ["query"],
+        installDocker: true,
+        allowReboot: true,
+        proxy: "p",
+        imageArchive: "/i",
+      },
+      ["address", "ssh.jump.user"],
+    ],
+    [MinioWidePool, drives, ["peers"]],
+    [MinioHostPools, { ...drives, acceptSingleHost: true }, ["peers"]],
+    [ExternalS3, s3, ["endpoint"]],
+    [
+      PulsarSingleton,
+      {
+        host: peer,
+        lostHost: peer,
+        failover,
+        heapMb: 1,
+        directMemoryMb: 1,
+        retentionMinutes: 1,
+        retentionMb: 1,
+      },
+      ["host", "failover.host", "failover.afterSeconds"],
+    ],
+    [
+      ExternalPulsar,
+      { serviceUrl: "u", adminPort: 1, tenant: "t", namespace: "n", token: "t", caPem: "c" },
+      ["serviceUrl"],
+    ],
+    [
+      ExternalKafka,
+      { brokers: ["b"], protocol: "SSL", saslMechanism: "PLAIN", username: "u", password: "p", caPem: "c" },
+      ["brokers"],
+    ],
+    [VirtualIp, { address: "a" }, ["address"]],
+  ];
+
+  const isPlain = (value: unknown): value is Props => (value as object | undefined)?.constructor === Object;
+
+  /** The properties, once for each of them at any depth, where `change` has replaced that one. */
+  function* mutated(
+    props: Props,
+    change: (name: string, value: unknown) => Props,
+  ): Generator<[string, Props]> {
+    for (const [name, value] of Object.entries(props).filter(([, v]) => v !== undefined)) {
+      const { [name]: _, ...others } = props;
+      yield [name, { ...others, ...change(name, value) }];
+      if (!isPlain(value) || /^(secretC|c)onfig$/.test(name)) continue;
+      for (const [path, inner] of mutated(value, change))
+        yield [`${name}.${path}`, { ...others, [name]: inner }];
+    }
+  }
+
+  /** The error of the constructor, without the construct's path, which it must begin with. */
+  function errorOf(Made: Constructor, props: unknown): string | undefined {
+    const scope = (Made as unknown) === MilvusCluster ? stack : cluster;
+    try {
+      new Made(scope as never, "x", props as never);
+      return undefined;
+    } catch (error) {
+      const prefix = `[${scope.node.path}/x] `;
+      expect((error as Error).message.slice(0, prefix.length)).toBe(prefix);
+      return (error as Error).message.slice(prefix.length);
+    } finally {
+      scope.node.tryRemoveChild("x");
+    }
+  }
+
+  describe.each(programs.map(([Made, ...rest]) => [Made.name, Made, ...rest] as const))(
+    "%s",
+    (_, Made, props, required) => {
+      it.each<[string, (name: string) => string]>([
+        ["in capitals", (name) => name.toUpperCase()],
+        ["with a doubled letter", (name) => name + name.at(-1)],
+        ["with two letters swapped", (name) => name[1]! + name[0]! + name.slice(2)],
+      ])("rejects each name %s, and suggests the right one", (_, misspell) => {
+        expect(errorOf(Made, props)).toBeUndefined();
+        for (const [path, changed] of mutated(props, (name, value) => ({ [misspell(name)]: value }))) {
+          const name = path.split(".").at(-1)!;
+          if (misspell(name) === name) continue;
+          const given = path.slice(0, -name.length) + misspell(name);
+          expect(errorOf(Made, changed)).toBe(`${given}: unknown property; did you mean "${name}"?`);
+        }
+      });
+
+      it.each<[string, (value: unknown) => unknown]>([
+        ["a function", () => () => 1],
+        ["a promise", (value) => Promise.resolve(value)],
+        [
+          "a list in place of a single value, and the reverse",
+          (value) => (Array.isArray(value) ? value[0] : [value]),
+        ],
+      ])("rejects %s as each value", (_, wrong) => {
+        for (const [path, changed] of mutated(props, (name, value) => ({ [name]: wrong(value) })))
+          expect(errorOf(Made, changed)?.split(": expected ")[0]).toBe(path);
+      });
+
+      it.each([undefined, null])("rejects %s for exactly the required ones", (nothing) => {
+        const errors = [...mutated(props, (name) => ({ [name]: nothing }))].flatMap(
+          ([, p]) => errorOf(Made, p) ?? [],
+        );
+        expect(errors.map((error) => error.split(": is required")[0]).sort()).toEqual([...required].sort());
+        expect(errorOf(Made, nothing)).toContain(`${required[0]}: is required`);
+      });
+    },
+  );
 });

@@ -20,8 +20,10 @@ beforeEach(async () => {
   engine = createServer(async (request, response) => {
     const path = request.url!.split("?")[0]!;
     asked.push(`${request.method} ${path}`);
-    if (path === "/images/example/x:1/json") return response.end('{"Id":"sha256:1","Size":77}');
+    if (path === "/images/example/x:1/json")
+      return response.end('{"Id":"sha256:1","Size":77,"RepoTags":["example/x:1"]}');
     if (path === "/images/example/x:1/get") return response.end("an archive");
+    if (path === "/images/create") return response.end(last);
     if (path === "/images/load") {
       response.write('{"stream":"reading"}\n');
       asked.push(await text(request).catch(() => "half an archive"));
@@ -59,4 +61,21 @@ test("stops loading if the archive breaks off, or if it is cancelled", async () 
   const endless = new Readable({ read: () => undefined });
   setTimeout(() => stop.abort(new Error("enough")), 50);
   await expect(images.load(endless, stop.signal)).rejects.toThrow();
+});
+
+describe("with the containerd image store", () => {
+  test("an image that can't be unpacked fails the load, and is removed", async () => {
+    last += '{"stream":"Error unpacking image example/x:1: no space left on device\\n"}\n';
+    await expect(images.load(Readable.from(["x"]), never)).rejects.toThrow("no space left on device");
+    expect(asked.at(-1)).toBe("DELETE /images/example/x:1");
+  });
+
+  test("unpacking counts as progress of a pull", async () => {
+    const line = (current: number): string =>
+      JSON.stringify({ id: "l1", status: "Extracting", progressDetail: { current, units: "s" } });
+    last = [1, 2, 3].map(line).join("\n");
+    const seen = new Set<string>();
+    await images.pull("example/x:1", undefined, never, (text) => seen.add(text));
+    expect(seen.size).toBe(3);
+  });
 });

@@ -12,6 +12,8 @@ test.each<[string, PeerFacts[], string[]]>([
   ["one VM", [peer(1)], []],
   ["equal host names", [peer(1), peer(2, { hostname: "vm1" }), peer(3)], ["error same-hostname"]],
   ["equal machine ids", [peer(1), peer(2), peer(3, { machineId: "id-1" })], ["warning same-machine-id"]],
+  ["x86 and ARM", [peer(1, { arch: "x86_64" }), peer(2, { arch: "aarch64" })], ["error mixed-architectures"]],
+  ["one architecture", [peer(1, { arch: "aarch64" }), peer(2, { arch: "aarch64" }), peer(3)], []],
   ["no machine ids", [peer(1, { machineId: undefined }), peer(2, { machineId: undefined })], []],
   ["clocks 5 min apart", [peer(1), peer(2, clock(-300_000))], ["error clocks-apart"]],
   [

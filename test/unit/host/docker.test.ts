@@ -60,7 +60,7 @@ echo "$(basename "$0") $*" >> "$DIR/managed"
 for last; do :; done
 known() { case " ${has} " in *" $1 "*) ;; *) return 1 ;; esac; }
 case "$*" in
-  *"policy docker-ce"*) known docker-ce && echo '  Candidate: 5:27.3.1-1' || echo '  Candidate: (none)' ;;
+  "policy "*) known "$last" && echo '  Candidate: 5:27.3.1-1' || echo '  Candidate: (none)' ;;
   *"list docker-ce"*) known docker-ce || { echo 'Error: No matching Packages to list' >&2; exit 1; } ;;
   *install*) known "$last" || { echo "no $last" >&2; exit \${NOT_FOUND:-1}; }
     env | grep -i _proxy > "$DIR/environment"
@@ -85,8 +85,9 @@ test.each<[System, string[], string, string]>([
     "debian",
     APT,
     "docker.io",
-    "apt-get install -qq -y --no-install-recommends -o DPkg::Lock::Timeout=300 docker.io",
+    "apt-get install -qq -y --no-install-recommends -o DPkg::Lock::Timeout=300 ca-certificates docker.io",
   ],
+  ["debian", APT, "docker-cli docker.io", "ca-certificates docker-cli docker.io"],
   ["ubuntu", APT, "docker.io docker-ce containerd.io", "docker-ce docker-ce-cli containerd.io"],
   [
     "rhel",
@@ -115,6 +116,25 @@ test.each<[System, string[], string, string]>([
   system(name, managers, has);
   expect(await ensureDocker(local.host, { install: true })).toBe("24.0.7");
   expect(managed()).toContain(`${expected}\n`);
+});
+
+test("installs AppArmor's parser if the kernel uses AppArmor", async () => {
+  system("debian", APT, "docker.io");
+  mkdirSync(join(local.dir, "sys/module/apparmor/parameters"), { recursive: true });
+  writeFileSync(join(local.dir, "sys/module/apparmor/parameters/enabled"), "Y\n");
+  await ensureDocker(local.host, { install: true });
+  expect(managed()).toContain(" apparmor ca-certificates docker.io\n");
+});
+
+test.each([
+  ["installs", "false", true],
+  ["doesn't install", "true", false],
+])("%s the running kernel's extra modules if modinfo xt_addrtype is %s", async (_, modinfo, installs) => {
+  system("rocky", ["dnf"], "docker-ce containerd.io");
+  local.program("modinfo", modinfo);
+  local.program("uname", "echo 6.12.0-55.el10.x86_64");
+  await ensureDocker(local.host, { install: true });
+  expect(managed().includes("dnf install -q -y kernel-modules-extra-6.12.0-55.el10.x86_64\n")).toBe(installs);
 });
 
 test.each([

@@ -13,9 +13,10 @@ file() { echo "$DIR/image-$(printf %s "$1" | tr '/:@' '___')"; }
 for last; do :; done
 case "$1 $2" in
   "image inspect") cat "$(file "$last")" 2>/dev/null ;;
+  "image rm") rm "$(file "$last")" ;;
   "login "*) cat > "$config/password"; cp -r "$config" "$DIR/config-seen"; ls -ld "$config" > "$DIR/config-mode" ;;
   "pull "*) [ ! -e "$(file "$last").missing" ] || { echo "manifest for $last not found" >&2; exit 1; }; [ ! -e "$DIR/pull-error" ] || { cat "$DIR/pull-error" >&2; exit 1; }; echo "$config" > "$DIR/pull-config"; echo sha256:pulled > "$(file "$last")" ;;
-  "load "*) cat > "$DIR/loaded"; [ -s "$DIR/loaded" ] || { echo "unexpected EOF" >&2; exit 1; }; echo "Loaded image: example/daemon:1"; echo "sha256:$(sha256sum < "$DIR/loaded" | cut -c 1-8)" > "$(file example/daemon:1)" ;;
+  "load "*) cat > "$DIR/loaded"; [ -s "$DIR/loaded" ] || { echo "unexpected EOF" >&2; exit 1; }; echo "Loaded image: example/daemon:1"; cat "$DIR/load-output" 2>/dev/null; echo "sha256:$(sha256sum < "$DIR/loaded" | cut -c 1-8)" > "$(file example/daemon:1)" ;;
   "build "*) [ ! -e "$DIR/build-error" ] || { cat "$DIR/build-error" >&2; exit 1; }
     cp -a "$last" "$DIR/built"; echo "$http_proxy" > "$DIR/build-proxy"
     for a; do [ "$before" != --tag ] || echo sha256:made > "$(file "$a")"; before=$a; done ;;

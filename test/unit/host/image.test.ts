@@ -5,7 +5,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { DAEMON_IMAGE } from "../../../lib/cluster/defaults";
 import { ensureImage } from "../../../lib/host";
 import { pullProblem } from "../../../lib/host/image";
-import { registryOf } from "../../../lib/host/network";
+import { registryOf } from "../../../lib/cluster/registry-login";
 import { fakeDocker, type FakeDocker } from "./fake-docker";
 import { failure, localHost, type LocalHost } from "./support";
 
@@ -194,4 +194,12 @@ test.each([
   ["something new", /docker: something new\. Try docker pull on the VM/],
 ])("explains Docker's message %j", (said, expected) => {
   expect(pullProblem("root@vm:22", "r:5000/x:9", said).message).toMatch(expected);
+});
+
+test("an image that Docker 29 has loaded but can't unpack is an error, and is removed", async () => {
+  writeFileSync(at("images.tar"), "archive");
+  writeFileSync(at("load-output"), "Error unpacking image example/daemon:1: no space left on device\n");
+  const o = { reference: "example/daemon:1", archive: at("images.tar") };
+  expect((await failure(ensureImage(local.host, o))).message).toContain("no space left on device");
+  expect(readdirSync(local.dir)).not.toContain("image-example_daemon_1");
 });

@@ -117,3 +117,12 @@ test("finds the program next to the bundle, compressed or not", () => {
   expect(gunzipSync(actual.ownProgram(local.dir)).toString()).toBe("packed");
   expect(() => actual.ownProgram("/nowhere")).toThrow(/is missing: install cdktf-milvus-onprem again/);
 });
+
+test("reports the build's error if the registry lacks the image, but has its base images", async () => {
+  const reference = `registry.example/${DAEMON_IMAGE}`;
+  writeFileSync(at(`image-${reference.replace(/[/:]/g, "_")}.missing`), "");
+  writeFileSync(at("build-error"), "E: Unable to locate package nftables");
+  const error = await failure(ensureImage(local.host, { reference }));
+  expect(error.message).toContain("Unable to locate package nftables");
+  expect(error.message).not.toContain("Or push");
+});

@@ -40,6 +40,8 @@ export interface TestServerOptions {
   rewrite?: (command: string) => string;
   /** Changes what a command prints. */
   printed?: (text: string) => string;
+  /** The login shell. @default "sh" */
+  shell?: string;
   /** Environment of commands. */
   env?: NodeJS.ProcessEnv;
 }
@@ -136,9 +138,9 @@ function authenticate(o: TestServerOptions, context: AuthContext): void {
 function runLocally(
   channel: ServerChannel,
   command: string,
-  { env = process.env, printed }: TestServerOptions,
+  { env = process.env, printed, shell = "sh" }: TestServerOptions,
 ): void {
-  const child = spawn("sh", ["-c", command], { env, detached: true });
+  const child = spawn(shell, ["-c", command], { env, detached: true });
   channel.on("error", () => undefined);
   child.stdin.on("error", () => undefined);
   channel.pipe(child.stdin);

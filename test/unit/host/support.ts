@@ -2,14 +2,21 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Host, HostError, type SshOptions } from "../../../lib/host";
-import { CONFIG_DIR, HOST_CLI } from "../../../lib/cluster/paths";
+import { CONFIG_DIR, HOST_CLI, HOST_CLI_LINK } from "../../../lib/cluster/paths";
 import { ED25519, startServer, type TestServer, type TestServerOptions } from "./ssh-server";
 
 /** These tests start real processes, which are slow on a busy machine. */
 jest.setTimeout(60_000);
 
 /** Paths of the system that are replaced by paths below `dir`. */
-const SYSTEM_FILES = ["/etc/docker", "/etc/os-release", "/etc/systemd/system", "/sys/fs/selinux"];
+const SYSTEM_FILES = [
+  "/etc/docker",
+  "/etc/os-release",
+  "/etc/systemd/system",
+  "/sys/fs/selinux",
+  "/sys/module",
+  "/etc/ssl",
+];
 
 /** A host whose commands run here, with programs of our own first in its PATH and our fixed paths below `dir`. */
 export interface LocalHost {
@@ -25,34 +32,38 @@ export interface LocalHost {
 }
 
 export async function localHost(
-  o: Partial<SshOptions> & Pick<TestServerOptions, "env" | "onExec"> = {},
+  o: Partial<SshOptions> &
+    Pick<TestServerOptions, "env" | "onExec" | "shell"> & { programs?: Record<string, string> } = {},
   signal?: AbortSignal,
 ): Promise<LocalHost> {
   const dir = mkdtempSync(join(tmpdir(), "host-test-"));
   const bin = join(dir, "bin");
   mkdirSync(bin);
-  const { env, onExec, ...ssh } = o;
+  const { env, onExec, shell, programs = {}, ...ssh } = o;
   const rewrite = (command: string): string =>
-    [CONFIG_DIR, HOST_CLI, ...SYSTEM_FILES].reduce(
+    [CONFIG_DIR, HOST_CLI, HOST_CLI_LINK, ...SYSTEM_FILES].reduce(
       (line, path) => line.replaceAll(path, `${dir}${path}`),
       command,
     );
-  mkdirSync(join(dir, "usr/local/bin"), { recursive: true });
+  for (const folder of ["usr/local/bin", "usr/bin"]) mkdirSync(join(dir, folder), { recursive: true });
   const server = await startServer({
     rewrite,
     onExec,
+    shell,
     env: { ...process.env, ...env, PATH: `${bin}:${process.env.PATH}`, DIR: dir, TMPDIR: dir },
   });
+  const program = (name: string, script: string): void => {
+    writeFileSync(join(bin, name), `#!/bin/sh\n${script}\n`);
+    chmodSync(join(bin, name), 0o755);
+  };
+  for (const [name, script] of Object.entries(programs)) program(name, script);
   const login = { host: "127.0.0.1", port: server.port, user: "root", privateKey: ED25519.private };
   const host = await Host.connect({ ...login, timeoutSeconds: 10, ...ssh }, signal);
   return {
     host,
     server,
     dir,
-    program: (name, script) => {
-      writeFileSync(join(bin, name), `#!/bin/sh\n${script}\n`);
-      chmodSync(join(bin, name), 0o755);
-    },
+    program,
     system: (osRelease) => {
       mkdirSync(join(dir, "etc"), { recursive: true });
       writeFileSync(join(dir, "etc/os-release"), osRelease);

@@ -1,5 +1,6 @@
 import { compileSpec } from "../../../cluster/compile";
 import type { ClusterSpec, ClusterSpecInput, CompileResult } from "../../../cluster/spec";
+import { unknownAddress } from "../../../cluster/unknown-address";
 import {
   DiagnosticsError,
   hasUnknown,
@@ -25,12 +26,12 @@ export interface Desired {
  * them: it uses the names of peers if addresses are IPs, otherwise the addresses, and orders drives differently if these count up by one.
  */
 const STAND_INS: readonly [StandIn, ...StandIn[]] = [
-  (i) => `2001:db8::${(i + 1).toString(16)}`,
+  unknownAddress,
   (i) => `peer-${i + 1}.unknown.invalid`,
   (i) => `peer-${"x".repeat(i + 1)}.unknown.invalid`,
 ];
 
-type StandIn = (i: number) => string;
+type StandIn = (i: number, virtualIp: string | undefined) => string;
 type Draft = DraftModel<ClusterAttributes>;
 
 /** Undefined if more than the addresses of peers is unknown. */
@@ -51,10 +52,11 @@ export function desired(planned: Draft, marks: SecretMarks): Desired | undefined
 
 function inputWith(planned: Draft, standIn: StandIn): ClusterSpecInput | undefined {
   const members = planned.peers as Exclude<Draft["peers"], typeof UNKNOWN>;
+  const virtualIp = typeof planned.virtual_ip === "string" ? planned.virtual_ip : undefined;
   const peers = members.map((p, i) => {
     if (p === UNKNOWN) return UNKNOWN;
     const { name, roles, address } = p;
-    return { name, roles, address: address === UNKNOWN ? standIn(i) : address };
+    return { name, roles, address: address === UNKNOWN ? standIn(i, virtualIp) : address };
   });
   const draft = { ...planned, peers, secret_config: onlyKeys(planned.secret_config) };
   if (hasUnknown(SPEC_ATTRIBUTES.map((name) => draft[name]) as Value)) return undefined;

@@ -1,5 +1,4 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { DaemonError } from "../../../api/client";
@@ -9,6 +8,7 @@ import { type ClusterSecrets, secretsId } from "../../../cluster/secrets";
 import type { PeerSpec } from "../../../cluster/spec";
 import type { StoredSecrets } from "../../../daemon/identity/secrets";
 import type { FoundPeer } from "../../../host";
+import { readText, unquoted } from "../../../util/user-text";
 import { failure } from "../../framework";
 import { LOOK_SECONDS, PeerSession } from "../peer-session";
 import { NO_LOGIN, type SshModel, sshOptions } from "../ssh";
@@ -54,11 +54,11 @@ function credentialsModel(
 /** Content of a file that an import id names, trimmed. Throws DiagnosticsError. */
 async function localFile(parameter: string, path: string): Promise<string> {
   const full = path.startsWith("~/") ? join(homedir(), path.slice(2)) : path;
-  const text = await readFile(full, "utf8").catch((error: Error) => {
+  const text = await readText(full).catch((error: Error) => {
     throw unreadable(parameter, path, error.message);
   });
   if (text.trim() === "") throw unreadable(parameter, path, "it is empty");
-  return text.trim();
+  return unquoted(text);
 }
 
 function unreadable(parameter: string, path: string, why: string): Error {

@@ -1,3 +1,4 @@
+import { registryOf } from "../../../cluster/registry-login";
 import { tokenSha256 } from "../../../api/token";
 import type { PeerIdentity } from "../../../cluster/identity";
 import type { Finding, Host, HostFacts, PeerPapers, ProxyOptions } from "../../../host";
@@ -9,7 +10,7 @@ import { namesOf, type PeerModel } from "./schema";
 
 /** Inspects the VM, and reports all problems at once. Throws if one of them makes the VM unusable. */
 export async function inspect(peer: PeerModel, host: Host, { diagnostics }: Context): Promise<HostFacts> {
-  const { preflight, registryOf } = await import("../../../host/index.js");
+  const { preflight } = await import("../../../host/index.js");
   log.info(`${peer.name}: looking at ${host.target}`);
   const { findings, facts } = await preflight(host, {
     address: peer.address,
