@@ -50,6 +50,27 @@ describe("30,000 rows, of which a batch of 500 was inserted twice", () => {
   });
 });
 
+test("arrays stay with their rows if a retried insert has put a key into a sealed and a growing segment", async () => {
+  const collection_name = "shifted";
+  const list = { name: "list", data_type: DataType.Array, element_type: DataType.Int32, max_capacity: 2 };
+  const written = rows(200, (id) => ({ list: [id, -id - 1] }));
+  await milvus.create(collection_name, [ID, VECTOR, list], written);
+  await ok(milvus.client.flushSync({ collection_names: [collection_name] }));
+  await ok(milvus.client.releaseCollection({ collection_name }));
+  await ok(milvus.client.loadCollectionSync({ collection_name }));
+  await milvus.insert(
+    collection_name,
+    written.filter((_, id) => id % 10 === 3 || (id > 40 && id < 70)),
+  );
+  // Milvus only shifts arrays if the sealed segment responds first, so there are many small pages.
+  const manifest = await milvus.backup(collection_name, { queryLimit: 16 });
+  await milvus.restore(manifest, { rename: { shifted: "unshifted" } });
+  const restored = await milvus.query("unshifted", "id >= 0");
+  expect(Object.fromEntries(restored.map(({ id, list }) => [id, list]))).toEqual(
+    Object.fromEntries(written.map(({ id, list }) => [id, list])),
+  );
+});
+
 test("inserts, retried inserts, upserts and deletes during a backup cause no alarm and no loss", async () => {
   const collection_name = "busy";
   const stable = rows(3_000, (i) => ({ id: i * 2 }));

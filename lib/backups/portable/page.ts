@@ -43,6 +43,11 @@ export function filterRows(page: Page, keep: (row: number) => boolean): Page {
   return { rows: columns[0]!.length, columns };
 }
 
+export function joinPages(pages: readonly Page[]): Page {
+  const columns = pages[0]!.columns.map((_, i) => pages.flatMap((page) => page.columns[i]!));
+  return { rows: columns[0]!.length, columns };
+}
+
 /** Splits a page that is too large for one request. Backups of 0.2.0 and earlier can have pages of 100 MB. */
 export function* splitPage(page: Page): Generator<Page> {
   if (page.rows === 1 || bytesOf(page) <= 2 * PAGE_BYTES) return yield page;

@@ -2,11 +2,11 @@ import type { FieldEntry } from "../manifest";
 import { pairsOf, withMilvus, type MilvusCalls } from "./calls";
 import type { EngineContext } from "./context";
 import { isFieldNotLoaded, isTooLarge } from "./errors";
-import { isBelow, type Key } from "./keys";
+import { inRange, isBelow, type Key, type Range } from "./keys";
 import { fullName, where, type CollectionName } from "./names";
-import type { Page } from "./page";
+import { joinPages, type Page } from "./page";
 import { flattenStructs } from "./structs";
-import { columnsOf, DYNAMIC_FIELD, fromWire, type FieldData } from "./types";
+import { ARRAY, columnsOf, DYNAMIC_FIELD, fromWire, type FieldData } from "./types";
 
 /** Milvus' largest limit (quotaAndLimits.limits.maxQueryResultWindow, 2.3 to 2.6). */
 export const MAX_ROWS = 16_384;
@@ -80,7 +80,41 @@ export async function listKeys(
 }
 
 /** Reads rows in key order. `anySize` lifts the response size limit, for a single row or rows of a known size. */
-export async function queryRows(source: Source, expr: string, anySize = false): Promise<Page> {
+export function queryRows(source: Source, expr: string, anySize = false): Promise<Page> {
+  return source.fields.some(canShift)
+    ? queryAligned(source, expr, anySize)
+    : queryOnce(source, expr, anySize);
+}
+
+/**
+ * When Milvus merges results and finds a newer copy of a key, it removes the older row from all columns except arrays and null flags
+ * (DeleteFieldData in pkg/util/typeutil, 2.3 to 2.6). Every later row of the result then has those of another row.
+ */
+function canShift({ type, nullable, struct }: FieldEntry): boolean {
+  return type === ARRAY || struct !== undefined || Boolean(nullable);
+}
+
+/** Only trusts a result without duplicate keys, or with a single key. Others are read again in parts. */
+async function queryAligned(
+  source: Source,
+  expr: string,
+  anySize: boolean,
+  range: Partial<Range> = {},
+): Promise<Page> {
+  const within = `(${expr}) && ${inRange(source.key, range)}`;
+  const page = await queryOnce(source, within, anySize);
+  if (page.rows <= 1) return page;
+  const stored = await countRows(source, within);
+  if (stored === page.rows) return page;
+  const keys = keysOf(source, page);
+  const bounds = stored >= 2 * page.rows ? keys.slice(0, -1) : [keys[Math.floor(page.rows / 2) - 1]];
+  const parts: Page[] = [];
+  for (const [i, to] of [...bounds, range.to].entries())
+    parts.push(await queryAligned(source, expr, anySize, { after: bounds[i - 1] ?? range.after, to }));
+  return joinPages(parts);
+}
+
+async function queryOnce(source: Source, expr: string, anySize: boolean): Promise<Page> {
   const { fields } = source;
   const names = [...new Set(fields.map(({ name, struct }) => struct ?? name))];
   const sent = await query(source, anySize ? source.calls : source.bounded, {
