@@ -1,5 +1,5 @@
 /** The end of the demo: a client of Milvus' own SDK stores colours as RGB vectors, and finds those nearest to one that it hasn't stored. */
-import { ConsistencyLevelEnum, DataType, MilvusClient } from "@zilliz/milvus2-sdk-node";
+import { DataType, MilvusClient, type ResStatus } from "@zilliz/milvus2-sdk-node";
 
 const COLLECTION = "colours";
 const COLOURS = {
@@ -21,16 +21,13 @@ export async function searchColours(address: string, password: string): Promise<
   try {
     await store(client);
     const request = { collection_name: COLLECTION, data: [AMBER], limit: LIMIT, metric_type: "L2" };
-    const { status, results } = await client.search({
-      ...request,
-      consistency_level: ConsistencyLevelEnum.Strong,
-    });
+    const { status, results } = await client.search({ ...request, output_fields: ["name"] });
+    check(status);
     const found = results
       .flat()
-      .map(({ id }) => id)
+      .map(({ name }) => name)
       .join(", ");
-    if (found !== nearest())
-      throw new Error(`the search found "${found}" instead of "${nearest()}" ${status.reason}`);
+    if (found !== nearest()) throw new Error(`the search found "${found}" instead of "${nearest()}"`);
     return `nearest to amber (${AMBER.join(", ")}) of ${Object.keys(COLOURS).length} colours: ${found}`;
   } finally {
     await client.closeConnection();
@@ -39,17 +36,22 @@ export async function searchColours(address: string, password: string): Promise<
 
 async function store(client: MilvusClient): Promise<void> {
   const collection = { collection_name: COLLECTION };
+  const fields = [
+    { name: "name", data_type: DataType.VarChar, max_length: 32, is_primary_key: true },
+    { name: "rgb", data_type: DataType.FloatVector, dim: 3 },
+  ];
   await client.dropCollection(collection); // of an earlier demo
-  await client.createCollection({
-    ...collection,
-    fields: [
-      { name: "name", data_type: DataType.VarChar, max_length: 32, is_primary_key: true },
-      { name: "rgb", data_type: DataType.FloatVector, dim: 3 },
-    ],
-  });
-  await client.createIndex({ ...collection, field_name: "rgb", index_type: "FLAT", metric_type: "L2" });
-  await client.loadCollection(collection);
-  await client.insert({ ...collection, data: Object.entries(COLOURS).map(([name, rgb]) => ({ name, rgb })) });
+  check(await client.createCollection({ ...collection, fields, consistency_level: "Strong" }));
+  check(
+    await client.createIndex({ ...collection, field_name: "rgb", index_type: "FLAT", metric_type: "L2" }),
+  );
+  check(await client.loadCollectionSync(collection));
+  const data = Object.entries(COLOURS).map(([name, rgb]) => ({ name, rgb }));
+  check((await client.insert({ ...collection, data })).status);
+}
+
+function check({ error_code, reason }: ResStatus): void {
+  if (error_code !== "Success") throw new Error(`Milvus rejected a request of the demo: ${reason}`);
 }
 
 function nearest(): string {

@@ -5,11 +5,13 @@ import { ensureRegistry } from "../lab/registry";
 import { run as captured } from "../lab/run";
 import { dataCentre, type DataCentre } from "./data-centre";
 import { searchColours } from "./demo-search";
-import { bin, must, ROOT, run } from "./exec";
+import { bin, must, ROOT } from "./exec";
 import { stage } from "./stage";
 
 const EXAMPLE = join(ROOT, "examples/three-peers");
 const STACK = join(EXAMPLE, "cdktf.out/stacks/three-peers");
+/** Name, health, service, leader and virtual IP. The log has the rest. */
+const STATUS_LINES = 5;
 
 async function main(): Promise<void> {
   await stage("images (some minutes, the first time)", () => ensureRegistry(["2.3.5"]));
@@ -48,9 +50,10 @@ async function status({ lab }: DataCentre): Promise<void> {
     "--host-key",
     vm.hostKey,
   ];
-  const code = await run(join(ROOT, "dist/milvus-onprem"), ["status", ...ssh]);
-  if (code !== 0)
-    throw new Error(`the cluster is not healthy: milvus-onprem status ended with exit code ${code}`);
+  // Throws unless the cluster is healthy.
+  const text = await captured(join(ROOT, "dist/milvus-onprem"), ["status", ...ssh]);
+  console.error(text);
+  console.log(`\n${text.split("\n").slice(0, STATUS_LINES).join("\n")}`);
 }
 
 const howToGoOn = ({ envFile }: DataCentre, endpoint: string): string => `
