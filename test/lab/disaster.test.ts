@@ -157,7 +157,7 @@ describe("all VMs are gone", () => {
   test("the same works by hand, with three empty VMs, the saved files of the lost cluster, and its newest backup", async () => {
     const { lab, inventory } = centre;
     const { images } = JSON.parse(readFileSync(inventory, "utf8")) as { images: Record<string, string> };
-    const { daemon, pulsar, nginx } = images;
+    const { daemon, nginx } = images;
     const command = `docker run --rm ${daemon} wrapper ${daemon} | sh -c 'cat > ${CLI} && chmod 755 ${CLI}'`;
     await Promise.all(PEERS.map(async (n) => lab.wipe(lab.vm(n)).then(() => onPeer(lab, n, command))));
     const { endpoint: at, accessKey, secretKey, caPem } = outside;
@@ -168,7 +168,7 @@ describe("all VMs are gone", () => {
       lab,
       1,
       `milvus-onprem init --milvus-version=v2.3.5 --ha-cluster-size=3 --cluster-name=vectors --registry=${lab.registry} ` +
-        `--image pulsar=${pulsar} --image nginx=${nginx} --backup-target ${at}/${BUCKET} --backup-key-file ${KEPT}/keys ` +
+        `--image nginx=${nginx} --backup-target ${at}/${BUCKET} --backup-key-file ${KEPT}/keys ` +
         `--backup-ca-file ${KEPT}/ca.pem --backup-identity-file ${KEPT}/identity`,
     );
     password = /user root, password (\S+)/.exec(said)![1]!;
