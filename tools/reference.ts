@@ -30,8 +30,12 @@ import { MilvusCluster, MilvusVersion, Peer } from "${name}"; // for CDK Terrain
 \`\`\`
 
 Every construct takes a scope, an id and the properties below. The scope is the stack for \`MilvusCluster\` and \`DataMilvusStatus\`, and the
-cluster for all others. A version is \`MilvusVersion.V2_6\`, or \`MilvusVersion.of("v2.6.27")\`. Addresses, users, keys and most other values may come from variables
+cluster for all others. A version is \`MilvusVersion.V2_6\`, or \`"2.6.27"\`. Addresses, users, keys and most other values may come from variables
 and from other resources. [First cluster](first-cluster.md) has a complete program, and [examples](../examples) has more.
+
+Constructs check their properties when the program runs, also without a compiler. A name that is close to a known one, a wrong type,
+and a missing required value are errors. Other unknown keys are ignored with a warning, so you can spread inventory objects. Numbers
+and booleans may be strings, as they are in environment variables, and null counts as not set.
 
 \`MilvusCredentials\`, \`MilvusPeerResource\` and \`MilvusClusterResource\` are the resources that these constructs create. They take the
 attributes of the HCL resources, in camelCase. The provider is added to each stack automatically; \`MilvusProvider\` adds it by hand.`;
