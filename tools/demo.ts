@@ -23,8 +23,8 @@ async function main(): Promise<void> {
   await stage("cdktf deploy: from TypeScript to a running cluster", () =>
     must(bin("cdktf"), ["deploy", "--auto-approve"], { cwd: EXAMPLE, env, toStderr: true }),
   );
-  const output = async (name: string): Promise<string> =>
-    (await captured("terraform", ["output", "-raw", name], { cwd: STACK, env })).trim();
+  const output = (name: string): Promise<string> =>
+    captured("terraform", ["output", "-raw", name], { cwd: STACK, env });
   const [endpoint, password] = await Promise.all([output("endpoint"), output("rootPassword")]);
   await status(centre);
   console.log(`\nA search through ${endpoint}, ${await searchColours(endpoint, password)}`);

@@ -41,10 +41,10 @@ class Checker {
   private object(shape: Readonly<Record<string, z.ZodType>>, given: Members, path: string): Members {
     const at = (name: string): string => (path === "" ? name : `${path}.${name}`);
     const absent = Object.keys(shape).filter((name) => isAbsent(given[name]));
-    const strangers = Object.keys(given).filter(
+    const unknownNames = Object.keys(given).filter(
       (name) => !Object.hasOwn(shape, name) && !isAbsent(given[name]),
     );
-    const misspelt = strangers.map((name) => {
+    const misspelt = unknownNames.map((name) => {
       const meant = nearMiss(name, absent);
       if (meant === undefined) this.unknown.push(at(name));
       else this.fail(at(name), `unknown property; did you mean "${meant}"?`);

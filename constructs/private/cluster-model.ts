@@ -3,7 +3,7 @@ import { compileSpec } from "../../lib/cluster/compile";
 import { defaultImages } from "../../lib/cluster/defaults";
 import { hostPort } from "../../lib/cluster/host";
 import { portsOf, type PortUse } from "../../lib/cluster/ports";
-import { logsInFor } from "../../lib/cluster/registry-login";
+import { usesRegistryAuth } from "../../lib/cluster/registry-login";
 import { checkBackupName, restoreProblem } from "../../lib/cluster/restore-from";
 import type { ClusterSpec, CompileResult, Problem } from "../../lib/cluster/spec";
 import { findFamily } from "../../lib/cluster/version";
@@ -53,7 +53,7 @@ export class ClusterModel {
     const own = Object.entries(images).map(([name, image]) => [name, knownOr(image)] as const);
     const host = registry && (known(registry) ?? UNKNOWN_REGISTRY);
     const all = { ...defaultImages(family, version.name, host), ...Object.fromEntries(own) };
-    return logsInFor({ images: all, version: version.name }, all.daemon) ? registryAuth : undefined;
+    return usesRegistryAuth({ images: all, version: version.name }, all.daemon) ? registryAuth : undefined;
   }
 
   /** Virtual IP for which certificates must be valid. Only clients with TLS need that. */

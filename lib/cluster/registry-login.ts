@@ -11,13 +11,17 @@ export function registryOf(reference: string): string {
 
 const DOCKER_HUB = /^((index|registry-1)\.)?docker\.io$/;
 const hostOf = (reference: string): string => registryOf(reference).replace(DOCKER_HUB, "");
-const repositoryOf = (reference: string): string => reference.replace(/(:[^/:@]+)?(@.*)?$/, "");
+
+/** Without tag and digest. A colon before a slash belongs to the port of a registry. */
+export function repositoryOf(reference: string): string {
+  return reference.split("@")[0]!.replace(/:[^/:]*$/, "");
+}
 
 /**
  * Whether `registryAuth` is sent to the registry of an image. It belongs to one registry: the one that has most of the images which the
  * user has moved there, or Docker Hub if there is none.
  */
-export function logsInFor(spec: Pick<ClusterSpec, "images" | "version">, reference: string): boolean {
+export function usesRegistryAuth(spec: Pick<ClusterSpec, "images" | "version">, reference: string): boolean {
   const defaults = Object.values(defaultImages(familyOf(spec.version), spec.version)).map(repositoryOf);
   const moved = Object.values(spec.images).filter((image) => !defaults.includes(repositoryOf(image)));
   const hosts = moved.map(hostOf).filter((host) => host !== "");

@@ -76,12 +76,16 @@ export class DockerImages implements Images {
 
   async load(archive: Readable, signal: AbortSignal): Promise<void> {
     const answer = await this.docker.loadImage(archive, { quiet: true, abortSignal: signal });
-    let failure: string | undefined;
-    await finished(answer, signal, ({ stream }) => void (failure ??= UNPACK_FAILED.exec(stream ?? "")?.[0]));
-    if (failure === undefined) return;
+    const failures: RegExpExecArray[] = [];
+    await finished(answer, signal, ({ stream = "" }) => {
+      const failure = UNPACK_FAILED.exec(stream);
+      if (failure) failures.push(failure);
+    });
+    const [message, reference] = failures[0] ?? [];
+    if (reference === undefined) return;
     // Otherwise the image would count as present.
-    await this.remove(UNPACK_FAILED.exec(failure)![1]!).catch(() => undefined);
-    throw new Error(failure);
+    await this.remove(reference).catch(() => undefined);
+    throw new Error(message);
   }
 
   /** The daemon's own container is on the same disk. */

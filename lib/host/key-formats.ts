@@ -30,7 +30,7 @@ function fromPkcs8(pem: string, passphrase: string | undefined): string {
   try {
     key = createPrivateKey({ key: pem, passphrase });
   } catch (cause) {
-    throw new Error(isEncrypted ? "it can't be decrypted" : "it is damaged", { cause });
+    throw new Error(isEncrypted ? "it can't be decrypted" : "it is corrupt", { cause });
   }
   const kind = key.asymmetricKeyType;
   if (kind === "rsa" || kind === "ec")

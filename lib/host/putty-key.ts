@@ -18,21 +18,21 @@ export function fromPutty(text: string, passphrase: string | undefined): string 
   if (isEncrypted && !passphrase) throw new Error("it is encrypted, but no passphrase is given");
   const secret = isEncrypted ? passphrase! : "";
   const keys = version === "2" ? sha1Keys(secret) : argon2Keys(text, secret);
-  const [open, stored] = [blob(text, "Public"), blob(text, "Private")];
-  const closed = isEncrypted
+  const [publicBlob, stored] = [blob(text, "Public"), blob(text, "Private")];
+  const privateBlob = isEncrypted
     ? createDecipheriv("aes-256-cbc", keys.cipher, keys.iv).setAutoPadding(false).update(stored)
     : stored;
   const mac = createHmac(version === "2" ? "sha1" : "sha256", keys.mac)
-    .update(wireStrings(type, encryption, header(text, "Comment"), open, closed))
+    .update(wireStrings(type, encryption, header(text, "Comment"), publicBlob, privateBlob))
     .digest("hex");
   if (mac !== header(text, "Private-MAC").trim())
-    throw new Error(isEncrypted ? "it can't be decrypted" : "it is damaged");
-  return openSshKey(open, [type, ...numbersOf(type, open, closed)]);
+    throw new Error(isEncrypted ? "it can't be decrypted" : "it is corrupt");
+  return openSshKey(publicBlob, [type, ...keyFields(type, publicBlob, privateBlob)]);
 }
 
 function header(text: string, name: string): string {
   const value = new RegExp(`^${name}: ?(.*)$`, "m").exec(text)?.[1];
-  if (value === undefined) throw new Error(`it is damaged: it has no line "${name}"`);
+  if (value === undefined) throw new Error(`it is corrupt: it has no line "${name}"`);
   return value;
 }
 
@@ -69,14 +69,14 @@ function argon2(text: string, passphrase: string): Uint8Array {
 }
 
 /** In OpenSSH's order. */
-function numbersOf(type: string, open: Buffer, closed: Buffer): Buffer[] {
-  if (type.startsWith("ecdsa-")) return [...splitWire(open, 3).slice(1), ...splitWire(closed, 1)];
+function keyFields(type: string, publicBlob: Buffer, privateBlob: Buffer): Buffer[] {
+  if (type.startsWith("ecdsa-")) return [...splitWire(publicBlob, 3).slice(1), ...splitWire(privateBlob, 1)];
   if (type === "ssh-ed25519") {
-    const [point, seed] = [splitWire(open, 2)[1]!, splitWire(closed, 1)[0]!];
+    const [point, seed] = [splitWire(publicBlob, 2)[1]!, splitWire(privateBlob, 1)[0]!];
     // Earlier releases of PuTTY leave out zeros at the end.
     return [point, Buffer.concat([Buffer.concat([seed], 32), point])];
   }
   if (type !== "ssh-rsa") throw new Error(`its type is ${type}, but SSH needs Ed25519, ECDSA or RSA`);
-  const [[, e, n], [d, p, q, iqmp]] = [splitWire(open, 3), splitWire(closed, 4)];
+  const [[, e, n], [d, p, q, iqmp]] = [splitWire(publicBlob, 3), splitWire(privateBlob, 4)];
   return [n!, e!, d!, iqmp!, p!, q!];
 }

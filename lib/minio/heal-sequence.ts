@@ -50,14 +50,14 @@ async function follow({ root, via, signal, onPoll }: Heal, token: string): Promi
   let failure: Error | undefined;
   const pending = async (): Promise<string | undefined> => {
     onPoll?.();
-    const answer = await root.send(via, request);
-    if (answer.status !== 200) {
-      const problem = refusal(via, request, answer);
-      if (!SUPERSEDED.includes(problemIn(answer.body).code)) throw problem;
+    const response = await root.send(via, request);
+    if (response.status !== 200) {
+      const problem = refusal(via, request, response);
+      if (!SUPERSEDED.includes(problemIn(response.body).code)) throw problem;
       failure = problem;
       return undefined;
     }
-    const status = JSON.parse(answer.body) as Status;
+    const status = JSON.parse(response.body) as Status;
     if (!["finished", "stopped"].includes(status.Summary)) return status.Summary;
     failure = failureOf(via, status);
     return undefined;
@@ -66,7 +66,7 @@ async function follow({ root, via, signal, onPoll }: Heal, token: string): Promi
   if (failure) throw failure;
 }
 
-/** MinIO also answers "finished" for a heal that it doesn't know, but then without a start time. */
+/** MinIO also reports "finished" for a heal that it doesn't know, but then without a start time. */
 function failureOf(via: string, { Summary, Detail, StartTime }: Status): Error | undefined {
   if (Summary === "stopped") return new Error(`MinIO on ${via}: the heal failed: ${Detail}`);
   if (!StartTime?.startsWith(NEVER)) return undefined;

@@ -171,7 +171,7 @@ test("reports the nodes of both pools and their usable size; a heal of them ends
   await admin.heal(A, AbortSignal.timeout(60_000));
 });
 
-test("a heal repairs objects although somebody's dry run is in progress", async () => {
+test("a heal repairs objects although an operator's dry run is in progress", async () => {
   await root.call(A, { method: "PUT", path: "/healed" });
   // MinIO pauses a heal at 1,000 unread results, so the dry run stays in progress.
   for (let batch = 0; batch < 22; batch++) {

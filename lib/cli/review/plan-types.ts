@@ -1,6 +1,6 @@
 /** A review must not find "no risk" in values that it misreads, so a plan with other types than the provider's is rejected. */
 import type { Attributes } from "../../provider/framework";
-import type { Shape } from "../../provider/framework/schema";
+import { objectType } from "../../provider/framework/codec";
 import type { Type } from "../../provider/protocol/value";
 import { clusterAttributes } from "../../provider/resources/cluster/schema";
 import { peerAttributes } from "../../provider/resources/peer/schema";
@@ -13,17 +13,7 @@ const RESOURCES: Readonly<Record<string, Attributes>> = {
 /** The first attribute of a resource that has a wrong type, without its value. Attributes of other releases are skipped. */
 export function mistyped(resource: string, values: unknown, path: string): string | undefined {
   const attributes = RESOURCES[resource];
-  return attributes && problems(typeOf({ kind: "object", attributes }), values, path)[0];
-}
-
-function typeOf(shape: Shape): Type {
-  if ("element" in shape) return [shape.kind, shape.element];
-  if (!("attributes" in shape)) return shape.kind;
-  const members = Object.entries(shape.attributes).map(
-    ([name, member]) => [name, typeOf(member.shape)] as const,
-  );
-  const object = ["object", Object.fromEntries(members)] as const;
-  return shape.kind === "objects" ? ["list", object] : object;
+  return attributes && problems(objectType(attributes), values, path)[0];
 }
 
 function problems(type: Type, value: unknown, path: string): string[] {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { peerOf } from "../../cluster/host";
-import { logsInFor } from "../../cluster/registry-login";
+import { usesRegistryAuth } from "../../cluster/registry-login";
 import { nearRegistry } from "../../host/network";
 import { peerImages } from "../../render";
 import { DeadlineError, messageOf } from "../../util/wait";
@@ -106,7 +106,7 @@ async function pullOnce(
     await stall.watch(signal, (either) =>
       adapters.docker.images.pull(
         reference,
-        logsInFor(spec, reference) ? registryAuth : undefined,
+        usesRegistryAuth(spec, reference) ? registryAuth : undefined,
         either,
         onProgress,
       ),

@@ -1,3 +1,4 @@
+import { repositoryOf } from "../../cluster/registry-login";
 import { readdir, rm, stat } from "node:fs/promises";
 import { join, posix } from "node:path";
 import { beyond, SnapshotDir } from "../../backups/etcd-snapshots";
@@ -96,8 +97,8 @@ export function isWaste({ references, used }: ImageOnHost, spec: ClusterSpec): b
   const own = Object.values(spec.images as unknown as Record<string, string>);
   const wanted = [...own, milvusBackupImage(spec)].map(plain);
   if (used || references.some((r) => wanted.includes(plain(r)))) return false;
-  const repositories = new Set(wanted.map(repository));
-  return references.every((r) => repositories.has(repository(plain(r))));
+  const repositories = new Set(wanted.map(repositoryOf));
+  return references.every((r) => repositories.has(repositoryOf(plain(r))));
 }
 
 /** A reference as the engine lists it: without the name of Docker Hub, and always with a tag, or with a digest instead. */
@@ -106,11 +107,6 @@ function plain(reference: string): string {
     .replace(/^(index\.)?docker\.io\//, "")
     .replace(/^library\//, "")
     .split("@");
-  if (digest !== undefined) return `${repository(name)}@${digest}`;
-  return name === repository(name) ? `${name}:latest` : name;
-}
-
-/** Without tag and digest. A colon before a slash belongs to the port of a registry. */
-function repository(reference: string): string {
-  return reference.split("@")[0]!.replace(/:[^/:]*$/, "");
+  if (digest !== undefined) return `${repositoryOf(name)}@${digest}`;
+  return name === repositoryOf(name) ? `${name}:latest` : name;
 }

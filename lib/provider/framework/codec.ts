@@ -39,7 +39,7 @@ export const encodePrivate = (value: Record<string, unknown>): Uint8Array =>
   Buffer.from(JSON.stringify(value));
 
 /** Type of a whole object of that schema. */
-function objectType(attributes: Attributes): Type {
+export function objectType(attributes: Attributes): Type {
   const types = Object.entries(attributes).map(([name, attribute]) => [name, typeOf(attribute)] as const);
   return ["object", Object.fromEntries(types)];
 }

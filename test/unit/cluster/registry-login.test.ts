@@ -1,5 +1,5 @@
 import { defaultImages } from "../../../lib/cluster/defaults";
-import { logsInFor } from "../../../lib/cluster/registry-login";
+import { usesRegistryAuth } from "../../../lib/cluster/registry-login";
 import type { Images } from "../../../lib/cluster/spec";
 import { familyOf } from "../../../lib/cluster/version";
 
@@ -26,6 +26,6 @@ test.each<[string, string | undefined, Partial<Images>, string[]]>([
   ],
 ])("with %s, the login goes to one registry", (_, registry, own, expected) => {
   const images = { ...defaultImages(familyOf(version), version, registry), ...own };
-  const names = Object.entries(images).filter(([, image]) => logsInFor({ version, images }, image));
+  const names = Object.entries(images).filter(([, image]) => usesRegistryAuth({ version, images }, image));
   expect(names.map(([name]) => name).sort()).toEqual([...expected].sort());
 });

@@ -25,7 +25,10 @@ describe("providers of a stack", () => {
     expect(provider).toEqual({ milvus: [{}], null: [{}] });
     expect(terraform).toMatchObject({
       required_version: ">= 1.3.0",
-      required_providers: { milvus: { source: "milvus-onprem.internal/milvus-onprem/milvus", version } },
+      required_providers: {
+        milvus: { source: "milvus-onprem.internal/milvus-onprem/milvus", version },
+        null: { version: "~> 3.0" },
+      },
     });
   });
 
