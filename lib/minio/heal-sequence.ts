@@ -4,7 +4,8 @@ import { until } from "../util/wait";
 import { ADMIN, type MinioClient, NEVER, problemIn, refusal } from "./client";
 
 const PATH = `${ADMIN}/heal/`;
-const DEADLINE_MS = 3_600_000;
+/** A scan takes as long as the store is large, so the timeout only applies to one that makes no progress. */
+const STALLED_MS = 3_600_000;
 /** As `mc admin heal --recursive`. With scanMode 1 it checks which objects are there, but doesn't read every byte. */
 const OPTIONS = { recursive: true, dryRun: false, remove: false, recreate: false, scanMode: 1 };
 /** A node only knows the last heal of a path, so the token of an earlier one is invalid. */
@@ -23,6 +24,8 @@ interface Status {
   readonly Summary: string;
   readonly Detail?: string;
   readonly StartTime?: string;
+  /** The objects that were scanned since the last request. */
+  readonly Items?: readonly unknown[] | null;
 }
 
 /** HTTP clients (a daemon has one) with a heal in progress. Two heals would cancel each other at every retry. */
@@ -48,6 +51,7 @@ async function start({ root, via }: Heal): Promise<string> {
 async function follow({ root, via, signal, onPoll }: Heal, token: string): Promise<void> {
   const request = { method: "POST", path: `${PATH}?clientToken=${encodeURIComponent(token)}` } as const;
   let failure: Error | undefined;
+  let scanned = 0;
   const pending = async (): Promise<string | undefined> => {
     onPoll?.();
     const response = await root.send(via, request);
@@ -58,11 +62,12 @@ async function follow({ root, via, signal, onPoll }: Heal, token: string): Promi
       return undefined;
     }
     const status = JSON.parse(response.body) as Status;
+    scanned += status.Items?.length ?? 0;
     if (!["finished", "stopped"].includes(status.Summary)) return status.Summary;
     failure = failureOf(via, status);
     return undefined;
   };
-  await until(pending, { what: "heal", deadlineMs: DEADLINE_MS, everyMs: 2_000, signal });
+  await until(pending, { what: "heal", deadlineMs: STALLED_MS, mark: () => scanned, everyMs: 2_000, signal });
   if (failure) throw failure;
 }
 
