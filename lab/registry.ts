@@ -1,14 +1,6 @@
 import { HttpClient } from "../lib/util/http";
 import { buildAll, imageOf } from "./build";
-import {
-  DAEMON_BASES,
-  registry,
-  servicesWith,
-  vm,
-  vmNoDocker,
-  type LabMilvus,
-  type Recipe,
-} from "./images/catalogue";
+import { DAEMON_BASES, registry, servicesWith, VMS, type LabMilvus, type Recipe } from "./images/catalogue";
 import { withLock } from "./lock";
 import { stage } from "./progress";
 import { docker, run, tryRun } from "./run";
@@ -40,12 +32,13 @@ export async function ensureRegistry(milvus: readonly LabMilvus[], earlier = fal
   await withLock("images", async () => {
     const services = withServices ? servicesWith(milvus, earlier) : [];
     const bases = withServices ? Object.values(DAEMON_BASES) : [];
+    const vms = Object.values(VMS).map(({ docker }) => docker);
     const serving = buildAll([registry]).then(startRegistry);
     const published = async (recipe: Recipe): Promise<void> => {
       await serving;
       await publishService(recipe);
     };
-    await Promise.all([serving, buildAll([vmNoDocker, vm, ...services, ...bases], published)]);
+    await Promise.all([serving, buildAll([...vms, ...services, ...bases], published)]);
   });
 }
 

@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { imageOf } from "./build";
 import { createVolume, removeVolume } from "./disk";
-import { vm as vmImage, vmNoDocker } from "./images/catalogue";
+import { VMS } from "./images/catalogue";
 import { labPublicKey, PRIVATE_KEY } from "./keys";
 import { filterBy, INDEX, LAB, label } from "./labels";
 import type { LabNetwork } from "./network";
@@ -29,6 +29,7 @@ export interface Slot {
 
 const containerOf = ({ lab, index }: Slot): string => `lab-${lab}-vm${index}`;
 const addressOf = ({ network, index }: Slot): string => `${network.prefix}.${10 + index}`;
+const debianOf = ({ index }: Slot): keyof typeof VMS => (index === 3 ? 13 : 12);
 /** A directory that all VMs of a lab share, like one on a file server. Tests mount it where they need it. */
 export const SHARE = "/srv/share";
 const shareOf = (lab: string): string => `lab-${lab}-share`;
@@ -137,7 +138,7 @@ async function createVm(slot: Slot): Promise<void> {
       `${shareOf(slot.lab)}:${SHARE}`,
     ],
     ...["--env", `LAB_AUTHORIZED_KEY=${await labPublicKey()}`],
-    imageOf(settings.docker ? vmImage : vmNoDocker),
+    imageOf(VMS[debianOf(slot)][settings.docker ? "docker" : "noDocker"]),
   );
 }
 

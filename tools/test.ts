@@ -47,6 +47,7 @@ const SHARING = [
   "test/faults/virtual-ip",
   "test/faults/control",
   "test/lab/drives",
+  "test/lab/firewall",
   // Must be last: for a minute after it, daemons answer 429 instead of 401.
   "test/lab/access",
 ];

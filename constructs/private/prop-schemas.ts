@@ -63,7 +63,8 @@ const backups = z.object({
 
 export const clusterProps = {
   ...clusterSettings.shape,
-  ...security.shape, // their deprecated names
+  // Their deprecated names.
+  ...security.pick({ authentication: true, clientTls: true, internalTls: true, firewall: true }).shape,
   version,
   name: text,
   ssh: ssh.optional(),

@@ -3,7 +3,6 @@ import defaults from "../../lib/cluster/families/images.json";
 
 /** Versions of everything that the lab installs or builds, except for Debian packages, which follow from Debian's release. */
 const versions = {
-  DEBIAN_SUITE: "bookworm",
   ETCD_VERSION: defaults.etcd.tag,
   /** Only compiled on a machine without micromamba. */
   MINIO_VERSION: "v0.0.0-20250907161309-07c3a429bfed",
@@ -32,16 +31,23 @@ export interface Recipe {
 const pick = (...names: (keyof typeof versions)[]): Record<string, string> =>
   Object.fromEntries(names.map((name) => [name, versions[name]]));
 
-export const base: Recipe = { name: "base", folder: "base", env: pick("DEBIAN_SUITE") };
-export const vmNoDocker: Recipe = { name: "vm-nodocker", folder: "vm-nodocker", base, env: {} };
-export const vm: Recipe = { name: "vm", folder: "vm", base: vmNoDocker, env: {} };
+export const base: Recipe = { name: "base", folder: "base", env: { DEBIAN_SUITE: "bookworm" } };
+const base13: Recipe = { name: "base-13", folder: "base", env: { DEBIAN_SUITE: "trixie" } };
+
+function vmsOn(debian: Recipe, name: string): Record<"noDocker" | "docker", Recipe> {
+  const noDocker = { name: `${name}-nodocker`, folder: "vm-nodocker", base: debian, env: {} };
+  return { noDocker, docker: { name, folder: "vm", base: noDocker, env: {} } };
+}
+
+/** By Debian release. */
+export const VMS = { 12: vmsOn(base, "vm"), 13: vmsOn(base13, "vm-13") } as const;
 
 export const registry: Recipe = { name: "registry", folder: "registry", base, env: {} };
 
 const node: Recipe = {
   name: "node",
   folder: "node",
-  base,
+  base: base13,
   env: pick("NODE_VERSION"),
   official: BASE_IMAGES.NODE,
 };

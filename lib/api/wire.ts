@@ -268,6 +268,8 @@ export interface PeerStatus {
   disks?: Disk[];
   /** Drives that MinIO can't use; absent if there are none. */
   drives?: LostDrive[];
+  /** Why its daemon can't load the firewall; absent if the rules match the spec. */
+  firewallError?: string;
   /** Why it didn't answer. */
   error?: string;
 }

@@ -1,7 +1,7 @@
 import { compileSpec } from "./compile";
 import { inputOf } from "./input";
 import { pulsarHost } from "./queue";
-import type { ClusterSpec, ClusterSpecInput, CompileResult, PeerSpec } from "./spec";
+import type { ClusterSpec, ClusterSpecInput, CompileResult, PeerSpec, SecuritySpec } from "./spec";
 
 /** Which VM a peer is. */
 export type Place = Pick<PeerSpec, "name" | "address" | "instance">;
@@ -62,6 +62,19 @@ export function withPulsarOn(spec: ClusterSpec, host: string, lostHost?: string)
   return edited(spec, (input) => ({
     ...input,
     queue: { ...input.queue, pulsarSingleton: { ...input.queue?.pulsarSingleton, host, lostHost } },
+  }));
+}
+
+/** Turns the firewall on or off. It keeps its other settings, unless `metricsNetworks` are given or the ports are opened. */
+export function withInternalPorts(
+  spec: ClusterSpec,
+  internalPorts: SecuritySpec["internalPorts"],
+  metricsNetworks?: readonly string[],
+): CompileResult {
+  const kept = internalPorts === "open" ? undefined : spec.security.metricsNetworks;
+  return edited(spec, (input) => ({
+    ...input,
+    security: { ...input.security, internalPorts, metricsNetworks: metricsNetworks ?? kept },
   }));
 }
 

@@ -268,13 +268,16 @@ export class Daemon implements PeerActions {
   }
 
   async teardown(request: TeardownRequest): Promise<void> {
-    const { docker, files } = this.o.host;
+    const { docker, files, firewall } = this.o.host;
     const { formation, state, secrets } = this;
     // Not in the queue of changes, because the bootstrap may be waiting there for this peer to form the cluster.
     await this.joining.close();
     return this.changes.run(async () => {
       const { compose } = docker;
-      await teardown({ formation, state, secrets, compose, files, leave: () => this.leave() }, request);
+      await teardown(
+        { formation, state, secrets, compose, files, firewall, leave: () => this.leave() },
+        request,
+      );
       this.o.log.info({ deleteData: request.deleteData }, "torn down");
     });
   }
@@ -297,12 +300,13 @@ export class Daemon implements PeerActions {
   /** Leaves the cluster for good. First, the request that asked for it gets its answer, because leaving closes its connection. */
   private dismissed(): void {
     const work = async (): Promise<void> => {
-      const { docker, files } = this.o.host;
+      const { docker, files, firewall } = this.o.host;
       const { state, admitted } = this.state.current;
       // If the VM dies now, its daemon continues here after the next start.
       if (state === "member") await this.state.change({ state: "removed" });
       await this.leave();
       await docker.compose.down();
+      await firewall.remove();
       await files.removeRendered();
       await this.secrets.remove();
       if (admitted) await this.state.change({ state: "unjoined" });

@@ -6,6 +6,7 @@ import { MilvusAdapter } from "../milvus/adapter";
 import { openMilvus } from "../milvus/client";
 import { HttpClient } from "../util/http";
 import type { DaemonConfig } from "./config";
+import { HostFirewall } from "./firewall/host-firewall";
 import type { Adapters } from "./forming/step";
 import { ImageCopies } from "./images/copies";
 import { ImageOffer } from "./images/offer";
@@ -15,7 +16,7 @@ import { obstacleTo } from "./virtual-ip/host-address";
 /** Adapters that a peer has even before it belongs to a cluster. */
 export type HostAdapters = Pick<
   Adapters,
-  "docker" | "imageCopies" | "http" | "milvus" | "backups" | "files" | "obstacleTo"
+  "docker" | "imageCopies" | "http" | "milvus" | "backups" | "files" | "firewall" | "obstacleTo"
 > & {
   /** Gives other peers copies of its images. */
   readonly imageOffer: ImageOffer;
@@ -38,6 +39,7 @@ export function hostAdapters({ identity, tls, configDir }: DaemonConfig): HostAd
       tls: () => tls,
     },
     obstacleTo,
+    firewall: new HostFirewall(identity.name),
     files: new RenderedOnDisk(identity.name, renderDir, identity.dataRoot),
   };
 }

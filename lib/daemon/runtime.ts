@@ -14,10 +14,12 @@ import type { Log } from "../util/log";
 import type { Redactor } from "../util/redact";
 import { until } from "../util/wait";
 import type { Watch } from "../util/watch";
+import type { AlertSink } from "./alerts/alert";
 import type { DaemonConfig } from "./config";
 import { MinioDrives } from "./disks/minio-drives";
 import { Election } from "./election/election";
 import { NewestLeads } from "./election/newest-leads";
+import { FirewallWatch } from "./firewall/firewall-watch";
 import type { Adapters } from "./forming/step";
 import type { HostAdapters } from "./host";
 import { keySha256 } from "./identity/known-peers";
@@ -129,7 +131,7 @@ export class Runtime {
       stopped: () => this.stopped !== undefined,
       log,
     });
-    this.watches = [this.signedSince, this.newRevokedCertificates()];
+    this.watches = [this.signedSince, this.newRevokedCertificates(), this.newFirewallWatch()];
     this.duties = this.newDuties();
     this.records.start();
     for (const watch of this.watches) watch.start();
@@ -165,6 +167,23 @@ export class Runtime {
     const { keys, store, records, leads } = this;
     const instance = (): string | undefined => this.instance;
     return new RevokedCertificates({ config, instance, certificates, keys, store, records, leads, log });
+  }
+
+  private newFirewallWatch(): FirewallWatch {
+    const specs = (): ClusterSpec[] => {
+      const { spec, change } = this.records.cached ?? {};
+      const recorded = [spec, change].flatMap((record) => record?.value.spec ?? []);
+      // The last one decides who is admitted. Until this peer is a member, etcd may have an older spec than its own.
+      return this.engine ? [this.spec, ...recorded] : [...recorded, this.spec];
+    };
+    const alerts: AlertSink = { raise: (alert) => this.supervision?.alerts.raise(alert) };
+    return new FirewallWatch({
+      self: this.self,
+      firewall: this.o.host.firewall,
+      specs,
+      alerts,
+      log: this.o.log,
+    });
   }
 
   /** Distinguishes this VM from earlier ones that had the same name and address; see PeerSpec. */

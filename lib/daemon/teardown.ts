@@ -1,5 +1,6 @@
 import type { TeardownRequest } from "../api/wire";
 import type { Compose } from "../docker/interface";
+import type { Firewall } from "./firewall/host-firewall";
 import type { Formation } from "./forming/formation";
 import type { RenderedFiles } from "./forming/step";
 import type { SecretsFile } from "./identity/secrets";
@@ -11,6 +12,7 @@ export interface TeardownOptions {
   readonly secrets: SecretsFile;
   readonly compose: Compose;
   readonly files: RenderedFiles;
+  readonly firewall: Pick<Firewall, "remove">;
   /** Stops everything that depends on the cluster, such as the election and connections. */
   readonly leave: () => Promise<void>;
 }
@@ -24,6 +26,7 @@ export async function teardown(o: TeardownOptions, { deleteData }: TeardownReque
   await o.formation.reset();
   await o.leave();
   await o.compose.down(deleteData ? DELETING_SECONDS : undefined);
+  await o.firewall.remove();
   await o.files.removeRendered();
   if (deleteData) await o.files.removeDataDirs(spec);
   await o.secrets.remove();

@@ -183,6 +183,7 @@ export class View implements ClusterActions {
           adapters: runtime?.adapters,
           drives: runtime?.drives.own,
           disks,
+          firewallError: runtime?.adapters.firewall.problem,
           stopped,
         });
         return service ? { ...status, service: peerService(service) } : status;

@@ -6,8 +6,10 @@ import {
   HOST_CLI_LINK,
   KEEPER_CONTAINER,
   MOUNT_FOLDER,
+  RENDER_DIR,
   stateFile,
 } from "../cluster/paths";
+import { FIREWALL_TABLE, NFTABLES_CONF } from "../render/nftables";
 import { type Machine, quote } from "./machine";
 import { DATA_ROOT_MARKER, PLACES_FILE, refuseSystemDirectory } from "./places";
 import { FORBID_REBOOT } from "./reboot";
@@ -23,7 +25,7 @@ interface CleanOptions {
 const CLEAN_MS = 10 * 60_000;
 
 /**
- * Removes everything of ours from a VM, in one round trip: containers (first those that restart others), the configuration with its secrets,
+ * Removes everything of ours from a VM, in one round trip: containers (first those that restart others), the firewall, the configuration with its secrets,
  * and the command. Images stay. Idempotent. Throws a HostError, for example before it would delete data from a directory that had other files
  * when we got it.
  */
@@ -76,10 +78,14 @@ if [ "$delete" = yes ] && [ -d "$data" ] && [ ! -e "$data/${DATA_ROOT_MARKER}" ]
   exit 1
 fi
 if command -v docker >/dev/null 2>&1; then
+  image=
+  [ ! -e ${RENDER_DIR}/${NFTABLES_CONF} ] || image=$(docker inspect --type container --format '{{.Image}}' ${DAEMON_CONTAINER} 2>/dev/null)
   for filter in name=^/?${KEEPER_CONTAINER}$ name=^/?${DAEMON_CONTAINER}$ label=com.docker.compose.project=${COMPOSE_PROJECT}; do
     ids=$(docker ps --all --quiet --filter "$filter") || exit
     [ -z "$ids" ] || docker rm --force --volumes $ids >/dev/null || exit
   done
+  # The host may have no nft. The table may be gone already.
+  [ -z "$image" ] || docker run --rm --network host --cap-add NET_ADMIN --security-opt label=disable --entrypoint nft "$image" delete table ${FIREWALL_TABLE} 2>/dev/null
 fi
 if [ "$delete" = yes ] && [ -e ${PLACES_FILE} ]; then
   while read -r kind path; do

@@ -48,3 +48,4 @@ export { preflight, type PreflightOptions } from "./preflight/preflight";
 export type { Requirements } from "./preflight/requirements";
 export { ensureReboot } from "./reboot";
 export { hostWrapper, placeCommand, VM_COMMANDS, WRAPPER_CWD, WRAPPER_IMAGE } from "./wrapper";
+export { updateOwnImage } from "./own-image";

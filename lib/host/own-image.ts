@@ -2,16 +2,21 @@ import { Readable } from "node:stream";
 import { DAEMON_IMAGE } from "../cluster/defaults";
 import { withoutSecrets } from "./docker-proxy";
 import { quote, type CheckOptions, type Machine } from "./machine";
-import { ownProgram } from "./own-program";
+import { buildOf, ownProgram } from "./own-program";
 
-/** Public images that the daemon's image is built from: the long-term release of Node, and Docker's CLI with its compose plugin. */
-export const BASE_IMAGES = { NODE: "node:24-bookworm-slim", DOCKER: "docker:28.5.1-cli" } as const;
+/**
+ * Public images that the daemon's image is built from: the long-term release of Node, and Docker's CLI with its compose plugin. Debian 12's nft
+ * would crash on any named set that a newer nft has loaded on the host, such as fail2ban's (kubernetes/kubernetes#136786).
+ */
+export const BASE_IMAGES = { NODE: "node:24-trixie-slim", DOCKER: "docker:28.5.1-cli" } as const;
 
 /**
  * nft resets connections to a VM that has lost power, and sends clients of the virtual IP to the load balancer. ip, arping, ndisc6 and
  * ndptool manage that address. tini cleans up after child processes.
  */
 const PACKAGES = "iproute2 iputils-arping libndp-tools ndisc6 nftables tini";
+
+const COPY_PROGRAM = "COPY milvus-onprem /usr/local/bin/milvus-onprem";
 
 export const DOCKERFILE = `ARG NODE=${BASE_IMAGES.NODE}
 ARG DOCKER=${BASE_IMAGES.DOCKER}
@@ -20,9 +25,12 @@ FROM \${NODE}
 RUN apt-get update -qq && apt-get install -qq -y --no-install-recommends ${PACKAGES} && rm -rf /var/lib/apt/lists/*
 COPY --from=docker /usr/local/bin/docker /usr/local/bin/docker
 COPY --from=docker /usr/local/libexec/docker/cli-plugins/docker-compose /usr/local/libexec/docker/cli-plugins/docker-compose
-COPY milvus-onprem /usr/local/bin/milvus-onprem
+${COPY_PROGRAM}
 ENTRYPOINT ["/usr/bin/tini", "--", "node", "/usr/local/bin/milvus-onprem"]
 `;
+
+/** Label of the image, and so of the daemon's container: see buildOf. */
+const BUILD_LABEL = "milvus-onprem.build";
 
 interface OwnImageOptions {
   readonly reference: string;
@@ -49,13 +57,47 @@ export function basesOf(reference: string): Record<keyof typeof BASE_IMAGES, str
  * Builds the daemon's image on the host from the program of this release, and returns its id. The host must have the base images. Throws a
  * HostError of kind "image".
  */
-export async function buildOwnImage(host: Machine, o: OwnImageOptions): Promise<string> {
+export function buildOwnImage(host: Machine, o: OwnImageOptions): Promise<string> {
   const bases = Object.entries(basesOf(o.reference)).map(([name, image]) => `--build-arg ${name}=${image}`);
-  const script = `ref=${quote(o.reference)}\nbases=${quote(bases.join(" "))}\n${BUILD_SCRIPT}`;
+  return build(host, o, DOCKERFILE, bases);
+}
+
+/**
+ * If the host has this release's image with another build of the program, replaces the program in it. That needs no network, so it also works for
+ * an image from an archive or a registry. Returns whether it did.
+ */
+export async function updateOwnImage(host: Machine, reference: string): Promise<boolean> {
+  if (!(await hasOtherBuild(host, reference, { type: "image", name: reference }))) return false;
+  await build(host, { reference }, `FROM ${reference}\n${COPY_PROGRAM}\n`, []);
+  return true;
+}
+
+/** Whether an image or container exists with another build than this one. Images with other names than this release's are left alone. */
+export async function hasOtherBuild(
+  host: Machine,
+  reference: string,
+  { type, name }: { readonly type: "image" | "container"; readonly name: string },
+): Promise<boolean> {
+  if (!isOwnImage(reference)) return false;
+  const format = `build={{index .Config.Labels "${BUILD_LABEL}"}}`;
+  const script = `timeout 15 docker inspect --type ${type} --format ${quote(format)} ${quote(name)} 2>/dev/null || :`;
+  const found = (await host.check(script, { what: `inspect ${type} ${name}` })).stdout.trim();
+  return found !== "" && found !== `build=${buildOf(ownProgram())}`;
+}
+
+async function build(
+  host: Machine,
+  o: OwnImageOptions,
+  dockerfile: string,
+  args: readonly string[],
+): Promise<string> {
+  const program = o.program ?? ownProgram();
+  const all = [...args, `--label ${BUILD_LABEL}=${buildOf(program)}`].join(" ");
+  const script = `ref=${quote(o.reference)}\nargs=${quote(all)}\n${buildScript(dockerfile)}`;
   const options: CheckOptions = {
     what: `build image ${o.reference}`,
     // The proxy's URL may hold a password.
-    input: Readable.from([`${o.proxy ?? ""}\n`, o.program ?? ownProgram()]),
+    input: Readable.from([`${o.proxy ?? ""}\n`, program]),
     deadlineMs: BUILD_MS,
     kind: "image",
     fix:
@@ -67,7 +109,7 @@ export async function buildOwnImage(host: Machine, o: OwnImageOptions): Promise<
 }
 
 /** `docker info` masks the password of a proxy, so a proxy with one can't be used here. */
-const BUILD_SCRIPT = `
+const buildScript = (dockerfile: string): string => `
 IFS= read -r proxy
 [ -n "$proxy" ] || proxy=$(docker info --format '{{.HTTPProxy}}' 2>/dev/null </dev/null)
 case $proxy in *xxxxx*) proxy= ;; esac
@@ -78,7 +120,7 @@ trap 'rm -rf "$folder"' EXIT
 trap 'exit 1' HUP INT TERM
 gunzip > "$folder/milvus-onprem" && chmod 755 "$folder/milvus-onprem" || exit
 cat > "$folder/Dockerfile" <<'END' || exit
-${DOCKERFILE}END
-docker build --quiet --network host $bases \${proxy:+--build-arg http_proxy --build-arg https_proxy} --tag "$ref" "$folder" >/dev/null || exit
+${dockerfile}END
+docker build --quiet --network host $args \${proxy:+--build-arg http_proxy --build-arg https_proxy} --tag "$ref" "$folder" >/dev/null || exit
 docker image inspect --format '{{.Id}}' "$ref"
 `;

@@ -1,6 +1,7 @@
+import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
 
 /** The program that the daemon's image is built from, and its compressed copy next to the provider. */
 export const PROGRAM = "milvus-onprem";
@@ -17,4 +18,9 @@ export function ownProgram(folder: string = __dirname): Buffer {
   throw new Error(
     `${plain} is missing: install cdktf-milvus-onprem again, or run \`npm run build\` in a checkout`,
   );
+}
+
+/** Identifies a build of the program by its content, since several builds can have the same version. */
+export function buildOf(packed: Buffer): string {
+  return createHash("sha256").update(gunzipSync(packed)).digest("hex");
 }

@@ -19,6 +19,7 @@ import {
 } from "../cluster/paths";
 import type { PeerAddress } from "../cluster/spec";
 import { quote, type Machine } from "./machine";
+import { hasOtherBuild } from "./own-image";
 
 /** Everything that a VM knows about the peer that it is. */
 export interface FoundPeer {
@@ -163,6 +164,10 @@ keeper=${KEEPER_CONTAINER}
 for name in ${DAEMON_CONTAINER} $keeper; do
   docker inspect --type container "$name" >/dev/null 2>&1 || echo "container $name"
 done`;
-  const { stdout } = await host.check(script, { what: "look for missing parts of the peer" });
-  return stdout.split("\n").filter((line) => line !== "");
+  const [{ stdout }, isOutdated] = await Promise.all([
+    host.check(script, { what: "look for missing parts of the peer" }),
+    hasOtherBuild(host, image, { type: "container", name: DAEMON_CONTAINER }),
+  ]);
+  const missing = stdout.split("\n").filter((line) => line !== "");
+  return isOutdated ? [...missing, "this package's build of the daemon"] : missing;
 }

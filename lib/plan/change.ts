@@ -2,6 +2,7 @@ import { sameSpec } from "../cluster/same";
 import { sameSecrets } from "../cluster/secrets";
 import type { ClusterSpec, PeerSpec, Problem } from "../cluster/spec";
 import type { Drift } from "./drift";
+import { firewallStep } from "./firewall";
 import { lostRefusals } from "./lost";
 import { givesUpMove } from "./queue";
 import { refused } from "./refused";
@@ -78,6 +79,7 @@ function workSteps(t: Transition): ChangeStep[] {
 const PREPARATIONS: readonly Part[] = [
   addressStep,
   reachStep,
+  firewallStep,
   emptyPoolSteps,
   renewStep,
   admitSteps,

@@ -1,11 +1,13 @@
 import { targetText } from "../cluster/backups";
 import { etcdPeers } from "../cluster/etcd";
+import { hasFirewall } from "../cluster/firewall";
 import { namesOf } from "../cluster/host";
 import { outsideEndpoints } from "../cluster/outside";
 import { minioOf } from "../cluster/pool";
 import { pulsarHost } from "../cluster/queue";
 import type { ClusterSpec } from "../cluster/spec";
 import { familyOf } from "../cluster/version";
+import { firewallTitle } from "./firewall";
 import { everyone, membersText } from "./text";
 import { addressTitle } from "./steps/safeguards";
 import { poolText } from "./summary";
@@ -14,6 +16,7 @@ import { poolText } from "./summary";
 export const FORM_STEP_KINDS = [
   "outside",
   "address",
+  "firewall",
   "configure",
   "images",
   "start",
@@ -51,6 +54,7 @@ export function formSteps(spec: ClusterSpec): FormStep[] {
   return [
     ...(outside.length > 0 ? [onAll(spec, "outside", `reach ${outside.join(", ")} from ${every}`)] : []),
     ...(virtualIp === undefined ? [] : [onAll(spec, "address", addressTitle(spec, virtualIp))]),
+    ...(hasFirewall(spec) ? [onAll(spec, "firewall", firewallTitle(spec))] : []),
     onAll(spec, "configure", `write configuration on ${every}`),
     onAll(spec, "images", `pull images on ${every}`),
     onAll(spec, "start", `start all containers on ${every}, together`),

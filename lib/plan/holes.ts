@@ -1,5 +1,6 @@
 import { ETCD_IMAGE } from "../cluster/etcd";
 import { HOLES, type AffectedVersions, type Hole } from "../cluster/families/holes";
+import { hasFirewall } from "../cluster/firewall";
 import { minioOf } from "../cluster/pool";
 import type { ClusterSpec, Problem } from "../cluster/spec";
 
@@ -28,9 +29,7 @@ export function knownHoles(spec: ClusterSpec, before?: ClusterSpec): Problem[] {
   return PROGRAMS.flatMap((program) => {
     const open = openHoles(program, spec);
     const known = before ? openHoles(program, before) : [];
-    return open.every((hole) => known.includes(hole))
-      ? []
-      : [warningOf(program, versionOf(program, spec)!, open)];
+    return open.every((hole) => known.includes(hole)) ? [] : [warningOf(program, spec, open)];
   });
 }
 
@@ -44,20 +43,24 @@ function openHoles(program: Program, spec: ClusterSpec): readonly Hole[] {
 const versionOf = ({ of, image }: Program, { images }: ClusterSpec): string | undefined =>
   image.exec(images[of])?.[1];
 
-function matters({ matters: when }: Hole, { security }: ClusterSpec): boolean {
-  if (when === "passwords") return security.authentication;
-  return when === "always" || security.firewall === undefined;
+function matters({ matters: when, of }: Hole, spec: ClusterSpec): boolean {
+  const { authentication, metricsNetworks = [] } = spec.security;
+  if (when === "passwords") return authentication;
+  return when === "always" || !hasFirewall(spec) || (of === "milvus" && metricsNetworks.length > 0);
 }
 
-function warningOf({ name, path }: Program, version: string, holes: readonly Hole[]): Problem {
+function warningOf(program: Program, spec: ClusterSpec, holes: readonly Hole[]): Problem {
+  const { name, path } = program;
+  const version = versionOf(program, spec)!;
+  const closing = hasFirewall(spec)
+    ? "remove security.metricsNetworks"
+    : 'set security.internalPorts to "closed"';
   const known = holes.map(({ id, what }) => `${what} (${id})`).join("; ");
   const fixes = holes.flatMap(({ affected }) => affected.find(includes(version))?.fixedIn ?? []);
   const newest = fixes.sort(compare).at(-1);
   const advice = [
     ...(newest === undefined ? [] : [`use ${newest} or newer`]),
-    ...(holes.some((hole) => hole.matters === "open ports")
-      ? ["set security.firewall, which closes internal ports to all but the peers"]
-      : []),
+    ...(holes.some((hole) => hole.matters === "open ports") ? [closing] : []),
   ].join(", and ");
   const message = `${name} ${version} has known security holes: ${known}. To close them, ${advice}`;
   return { severity: "warning", path, message, lasting: true };

@@ -7,6 +7,7 @@ export type ChangeStepKind =
   | "check"
   | "reach"
   | "address"
+  | "firewall"
   | "admit"
   | "renew"
   | "pull"

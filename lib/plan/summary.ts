@@ -11,6 +11,7 @@ import type {
 } from "../cluster/spec";
 import { poolFacts, type PoolFacts } from "../cluster/storage-facts";
 import { familyOf } from "../cluster/version";
+import { firewallLink } from "./firewall";
 import { driveOnPeerText, NO_LOSSES, poolsNow, resilience, type Losses } from "./resilience";
 import { count, fewOf } from "./text";
 
@@ -122,9 +123,7 @@ export function links(spec: ClusterSpec): string[] {
     storeLink(storage),
     ...queueLink(queue),
     ...backupsLink(backups),
-    security.firewall
-      ? "our ports: an nftables ruleset is generated on each peer, to be loaded there"
-      : "our ports: open to everybody who can reach the peers",
+    firewallLink(spec),
   ];
 }
 

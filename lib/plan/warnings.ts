@@ -20,7 +20,6 @@ export function warnings(t: Transition, steps: readonly ChangeStep[]): Problem[]
     ...versionWarnings(t),
     ...addressWarnings(from, to),
     ...backupWarnings(from, to),
-    ...firewallWarnings(to, steps),
     ...lostPulsarWarnings(from, to, steps),
     ...passwordWarnings(steps),
     ...poolWarnings(from, to, unfinished),
@@ -65,22 +64,6 @@ function backupWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
   return [
     ...(before === after ? [] : [warning("backups.target", moved)]),
     ...(isUnreadable ? [warning("backups.encryption", unreadable)] : []),
-  ];
-}
-
-/** Only the hosts' owners load rulesets. Until they do, the old one is in force: it closes the old ports, and Pulsar's on its new host. */
-function firewallWarnings({ security, ports, queue }: ClusterSpec, steps: readonly ChangeStep[]): Problem[] {
-  if (!security.firewall) return [];
-  const movesPulsar = steps.some(({ kind }) => kind === "movePulsar" || kind === "beginPulsar");
-  const movesPorts = steps.some(({ kind }) => kind === "movePorts");
-  const closed =
-    `before the apply, open ports ${ports.pulsar} and ${ports.pulsarHttp} of ${pulsarHost({ queue })} to the other peers: ` +
-    "the ruleset that is loaded there has them closed";
-  const open =
-    "the new ports are open to everybody until you load the new ruleset on each peer, after the apply";
-  return [
-    ...(movesPulsar ? [warning("queue.pulsarSingleton.host", closed)] : []),
-    ...(movesPorts ? [warning("ports", open)] : []),
   ];
 }
 

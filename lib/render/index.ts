@@ -1,3 +1,4 @@
+import { hasFirewall } from "../cluster/firewall";
 import { peerOf } from "../cluster/host";
 import { oncePerPeer } from "../cluster/once";
 import { poolWith } from "../cluster/pool";
@@ -9,7 +10,7 @@ import type { RenderedFile } from "./file";
 import { trustFiles } from "./milvus-connections";
 import { milvusYaml } from "./milvus-yaml";
 import { minioFiles } from "./minio-pool";
-import { NFTABLES_CONF, nftablesConf } from "./nftables";
+import { firewallRules, NFTABLES_CONF } from "./nftables";
 import { NGINX_CONF, nginxConf } from "./nginx";
 import { pulsarFiles } from "./pulsar";
 
@@ -44,8 +45,11 @@ export function renderPeer(
   if (queue.kind === "pulsarSingleton" && queue.host === peerName)
     files.push(...pulsarFiles(spec, queue, secrets));
   files.push(...trustFiles(spec));
-  if (security.firewall)
-    files.push({ name: NFTABLES_CONF, content: nftablesConf(spec, peer, security.firewall), mode: 0o644 });
+  // Hosts of clusters that predate the daemons' firewall may include this file in their own rules.
+  if (hasFirewall(spec) || security.firewall) {
+    const addresses = spec.peers.map(({ address }) => address);
+    files.push({ name: NFTABLES_CONF, content: firewallRules([spec], peerName, addresses), mode: 0o644 });
+  }
   return files;
 }
 

@@ -2,17 +2,18 @@ import { spawn } from "node:child_process";
 
 const NFT_MS = 3_000;
 
-/** Loads nftables rules on this host: all of them, or none if one fails. */
-export function nft(rules: string): Promise<void> {
-  const child = spawn("nft", ["-f", "-"], { stdio: ["pipe", "ignore", "pipe"], timeout: NFT_MS });
-  let said = "";
+/** Runs a script of nftables commands on this host: all of them, or none if one fails. Returns what they list, without counters' values. */
+export function nft(script: string): Promise<string> {
+  const child = spawn("nft", ["--stateless", "--file", "-"], { timeout: NFT_MS });
+  let [listed, said] = ["", ""];
+  child.stdout.on("data", (chunk: Buffer) => (listed += chunk.toString("utf8")));
   child.stderr.on("data", (chunk: Buffer) => (said += chunk.toString("utf8")));
   child.stdin.on("error", () => undefined); // if it ends without reading, the exit code says why
-  child.stdin.end(rules);
+  child.stdin.end(script);
   return new Promise((resolve, reject) => {
     child.on("error", reject);
     child.on("close", (code, signal) => {
-      if (code === 0) return resolve();
+      if (code === 0) return resolve(listed);
       const end = child.killed
         ? `not finished after ${NFT_MS} ms`
         : signal

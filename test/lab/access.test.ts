@@ -33,7 +33,8 @@ let routes: ApiRoute[];
 let found: Record<string, Found>;
 
 beforeAll(async () => {
-  const shared = await sharedCluster();
+  // Without the firewall, so that only the credentials protect the ports.
+  const shared = await sharedCluster({ cluster: { security: { internalPorts: "open" } } });
   ({ lab } = shared);
   const { caPem, shown } = await credentials(shared);
   const daemon = new Daemons(lab, shared.deployment).of(lab.vm(1));

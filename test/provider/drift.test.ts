@@ -129,3 +129,13 @@ test("keeps the last known drift if no peer answers, and removes nothing", async
   expect(output).toMatch(/- load_balancing += "spread" -> null/);
   expect(output).toContain("0 to add, 1 to change, 0 to destroy");
 });
+
+test("a cluster that predates the firewall stays open, with a warning, until its program closes it", async () => {
+  expect(fake.inForce!.spec.security.internalPorts).toBe("closed");
+  expect((await workspace.plan("-refresh=false")).code).toBe(0);
+  changeElsewhere({ security: {} });
+  const { code, output } = await workspace.plan();
+  expect(unboxed(output)).toContain('security: { internalPorts: "closed" }');
+  expect(output).not.toContain("the firewall on");
+  expect(code).toBe(0);
+});

@@ -1,6 +1,6 @@
 import { Lab } from "../../lab";
 import { dataCentre } from "../../tools/data-centre";
-import { Deployment } from "./deployment";
+import { Deployment, type Variation } from "./deployment";
 import { untilHealthy } from "./peers";
 import { SHARED } from "./shared-lab";
 
@@ -10,20 +10,20 @@ export interface SharedCluster {
 }
 
 /** A healthy cluster of three peers: the one that the last test file has left if it can be made healthy again, otherwise a new one. */
-export async function sharedCluster(): Promise<SharedCluster> {
+export async function sharedCluster(variation?: Variation): Promise<SharedCluster> {
   const found = await Lab.attach(SHARED)
-    .then(() => deployed(Deployment.open))
+    .then(() => deployed(Deployment.open, variation))
     .catch((error: Error) => console.log(`a new cluster is needed: ${error.message}`));
   if (found) return found;
   await Lab.remove(SHARED);
-  return deployed(Deployment.create);
+  return deployed(Deployment.create, variation);
 }
 
-async function deployed(deploymentOf: typeof Deployment.open): Promise<SharedCluster> {
+async function deployed(deploymentOf: typeof Deployment.open, variation?: Variation): Promise<SharedCluster> {
   const centre = await dataCentre({ name: SHARED });
   const { lab } = centre;
   const deployment = deploymentOf(SHARED, centre);
-  await deployment.synth();
+  await deployment.synth(variation);
   await deployment.must("apply", "-input=false", "-no-color", "-auto-approve");
   await untilHealthy(lab, lab.vm(1));
   return { lab, deployment };

@@ -1,10 +1,11 @@
-import type { Command } from "commander";
+import { Argument, type Command } from "commander";
 import type { SpecReply } from "../../api/wire";
-import { withoutPeer, withPulsarOn, withVersion } from "../../cluster/edit";
+import { withInternalPorts, withoutPeer, withPulsarOn, withVersion } from "../../cluster/edit";
 import { poolWith } from "../../cluster/pool";
 import { pulsarHost } from "../../cluster/queue";
 import type { ClusterSpec } from "../../cluster/spec";
 import { didYouMean } from "../../cluster/suggest";
+import { collect } from "../arguments";
 import { UsageError } from "../exit";
 import { changeCommand } from "../jobs/change";
 
@@ -49,6 +50,17 @@ export function addChange(program: Command): void {
         return withPulsarOn(spec, host);
       },
       nothing: "Pulsar already runs there",
+      asks: true,
+    },
+  );
+  changeCommand<{ metricsNetwork?: string[] }>(
+    program
+      .command("internal-ports")
+      .description("close the internal ports to all but the peers, or open them")
+      .addArgument(new Argument("<state>", "open removes the firewall").choices(["closed", "open"]))
+      .option("--metrics-network <cidr>", "network that may scrape Milvus' metrics ports; repeat", collect),
+    {
+      to: ({ spec }, state, { o }) => withInternalPorts(spec, state as "closed" | "open", o.metricsNetwork),
       asks: true,
     },
   );

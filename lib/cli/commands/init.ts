@@ -90,6 +90,13 @@ export function addInit(program: Command): void {
       "--vip <address>",
       "free address where clients connect, e.g. 10.0.0.10/24; when the VM that has it fails, another one takes it over",
     )
+    .addOption(
+      new Option(
+        "--internal-ports <state>",
+        "open: load no firewall; default: closed to all but the peers",
+      ).choices(["closed", "open"]),
+    )
+    .option("--metrics-network <cidr>", "network that may scrape Milvus' metrics ports; repeat", collect)
     .option("--alert-webhook-file <file>", "file with the URL where alerts are posted")
     .addOption(
       new Option("--alert-format <format>", "format that the webhook expects").choices([...ALERT_FORMATS]),

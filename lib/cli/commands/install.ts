@@ -2,7 +2,15 @@ import type { Command } from "commander";
 import { DAEMON_IMAGE } from "../../cluster/defaults";
 import { readSshTarget } from "../../cluster/ssh-target";
 import { checkImage } from "../../cluster/validators";
-import { ensureDocker, ensureImage, Host, type ImageResult, placeCommand, type SshOptions } from "../../host";
+import {
+  ensureDocker,
+  ensureImage,
+  Host,
+  type ImageResult,
+  placeCommand,
+  updateOwnImage,
+  type SshOptions,
+} from "../../host";
 import { EXIT, UsageError } from "../exit";
 import { outputOption } from "../options";
 import { note, type OutputFormat, print } from "../output";
@@ -56,8 +64,9 @@ async function installOn(target: SshOptions, o: InstallOptions): Promise<Install
   try {
     await ensureDocker(host, { install: o.installDocker });
     const image = await ensureImage(host, { reference: o.image, archive: o.archive });
+    const isUpdated = await updateOwnImage(host, o.image);
     await placeCommand(host, o.image);
-    return { vm: host.target, image: image.how };
+    return { vm: host.target, image: isUpdated ? "made" : image.how };
   } finally {
     host.close();
   }

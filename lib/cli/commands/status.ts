@@ -97,6 +97,7 @@ export function statusText(reply: StatusReply): string {
     ["endpoints", endpoints.join(", ") || "none"],
     ...(capacity ? [["capacity", capacityText(capacity)] as const] : []),
     ...diskLines(peers).map((line, i) => [i === 0 ? "disks" : "", line] as const),
+    ...firewallFacts(peers),
     ...certificateFact(peers),
     ...resilience.map((line, i) => [i === 0 ? "survives" : "", line] as const),
   ]);
@@ -105,6 +106,11 @@ export function statusText(reply: StatusReply): string {
 
 function virtualIpText({ address, peer }: NonNullable<StatusReply["virtualIp"]>): string {
   return `${parseVirtualIp(address).address}, ${peer === undefined ? "which no peer has now" : `now on ${peer}`}`;
+}
+
+function firewallFacts(peers: readonly PeerStatus[]): (readonly [string, string])[] {
+  const failed = peers.filter(({ firewallError }) => firewallError !== undefined);
+  return failed.map(({ name, firewallError }) => ["firewall", `not loaded on ${name}: ${firewallError}`]);
 }
 
 /** When the first certificate expires, and on which peer. */

@@ -1,5 +1,6 @@
 import { markIn } from "../../cluster/secrets";
 import type { ClusterSpec, Problem } from "../../cluster/spec";
+import { showsNoFirewall } from "../../plan/firewall";
 import { knownHoles } from "../../plan/holes";
 import { type DraftModel, UNKNOWN, type Value } from "../../provider/framework";
 import { desired } from "../../provider/resources/cluster/desired";
@@ -18,19 +19,24 @@ export interface Specs {
 }
 
 export function specsOf({ before, after, unknown }: ClusterChange): Specs {
-  const wanted = after && specOf(after, unknown, addressesOf(before));
+  const wanted = after && specOf(after, unknown, addressesOf(before), isOpen(after) ?? isOpen(before));
   const ids = idsOf(before, {});
   // A peer whose address isn't known yet is assumed to keep its VM.
   const others = [...idsOf(after, unknown)].filter(
     ([name, id]) => ids.has(name) && ids.get(name) !== id && !wanted?.unknownAddresses.includes(name),
   );
-  const old = before && specOf(before, {}, new Map()).spec;
+  const old = before && specOf(before, {}, new Map(), isOpen(before)).spec;
   return {
     before: old,
     after: wanted?.spec && withOthers(wanted.spec, new Set(others.map(([name]) => name))),
     problems: [...(wanted?.problems ?? []), ...(wanted?.spec ? knownHoles(wanted.spec, old) : [])],
     unknownAddresses: wanted?.unknownAddresses ?? [],
   };
+}
+
+/** The firewall's default depends on the cluster's history, which only shows in `links`. Undefined if they are unknown. */
+function isOpen(values: Values | undefined): boolean | undefined {
+  return Array.isArray(values?.links) ? showsNoFirewall(values.links) : undefined;
 }
 
 /** Ids of the milvus_peers by the names of the peers; undefined if they are not known yet. */
@@ -54,7 +60,12 @@ interface Told {
 }
 
 /** Unknown addresses are assumed to stay the same. New peers without an address get the provider's placeholders. */
-function specOf(values: Values, unknown: Values, known: ReadonlyMap<string, string | undefined>): Told {
+function specOf(
+  values: Values,
+  unknown: Values,
+  known: ReadonlyMap<string, string | undefined>,
+  predates?: boolean,
+): Told {
   const draft = draftOf(values, unknown);
   const peers = Array.isArray(draft.peers) ? (draft.peers as Record<string, unknown>[]) : [];
   const open = peers
@@ -66,7 +77,7 @@ function specOf(values: Values, unknown: Values, known: ReadonlyMap<string, stri
   const planned = { ...draft, ...(Array.isArray(draft.peers) ? { peers: addressed } : {}) };
   // A review never has the secrets, but the files show which ones are set.
   const outsideSecrets = markIn(JSON.stringify(values.rendered ?? ""));
-  const wanted = desired(planned as unknown as DraftModel<ClusterAttributes>, { outsideSecrets });
+  const wanted = desired(planned as unknown as DraftModel<ClusterAttributes>, { outsideSecrets }, predates);
   const { spec, problems } = wanted?.results.find((result) => result.spec) ?? { problems: [] };
   // Problems with placeholders don't matter.
   const concerns = ({ path }: Problem): boolean =>

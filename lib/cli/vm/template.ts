@@ -3,7 +3,7 @@ import { configValue } from "../../cluster/config-value";
 import { DEFAULT_PORTS } from "../../cluster/defaults";
 import { DEFAULT_DATA_ROOT } from "../../cluster/paths";
 import { queueByDefault } from "../../cluster/queue";
-import type { ClusterSpec, ControlSpec, Images, Ports } from "../../cluster/spec";
+import type { ClusterSpec, ControlSpec, Images, Ports, SecuritySpec } from "../../cluster/spec";
 import { findFamily, RECOMMENDED_VERSION } from "../../cluster/version";
 import { type ClusterTemplate, compileAhead } from "../../daemon/joining/pending-cluster";
 import type { LocalHost } from "../../host";
@@ -57,6 +57,8 @@ export interface TemplateOptions {
   readonly config?: readonly string[];
   readonly pulsarHost?: string;
   readonly vip?: string;
+  readonly internalPorts?: SecuritySpec["internalPorts"];
+  readonly metricsNetwork?: readonly string[];
   readonly watchdog?: ControlSpec["watchdog"];
   readonly alertFormat?: ControlSpec["alertFormat"];
 }
@@ -95,6 +97,7 @@ export function templateOf(o: TemplateOptions, self: string, daemonImage: string
     config: mapped(Object.fromEntries(open), configValue),
     secretConfig: secretSettings(o.config).map(([key]) => key),
     virtualIp: o.vip,
+    security: { internalPorts: o.internalPorts ?? "closed", metricsNetworks: o.metricsNetwork },
     control: { watchdog: o.watchdog, alertFormat: o.alertFormat },
   };
 }

@@ -32,6 +32,7 @@ export function checkSecurity(spec: ClusterSpec, family: Family | undefined): Pr
           ),
         ]
       : []),
+    ...rulesWithoutFirewall(spec),
     ...(firewall?.clients.length === 0
       ? [
           error(
@@ -41,6 +42,14 @@ export function checkSecurity(spec: ClusterSpec, family: Family | undefined): Pr
         ]
       : []),
   ];
+}
+
+function rulesWithoutFirewall({ security }: ClusterSpec): Problem[] {
+  if (security.internalPorts !== "open") return [];
+  const message =
+    'it has no effect, because internalPorts: "open" turns the firewall off; remove one of the two';
+  const rules = (["firewall", "metricsNetworks"] as const).filter((name) => security[name] !== undefined);
+  return rules.map((name) => error(`security.${name}`, message));
 }
 
 function etcdAcceptsClients({ images }: ClusterSpec): Problem {

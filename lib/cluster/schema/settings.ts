@@ -117,8 +117,17 @@ export const security = z.strictObject({
       "TLS on the client port. With `server`, Milvus shows a certificate of the cluster's authority; with `mutual`, clients must show one, too. REST then has a port of its own, `ports.milvusRest`.",
     ),
   internalTls: z.boolean().default(false).describe("TLS between the roles of Milvus, from 2.5 on."),
-  firewall: optional(firewall, "no ruleset is written").describe(
-    "Write an nftables ruleset on every peer that opens the cluster's ports to its peers and to these networks only. You load it yourself: see docs/hardening.md.",
+  internalPorts: optional(
+    oneOf(["closed", "open"]),
+    '`"closed"`; a cluster that was formed before 0.3.0 stays open until you set this, `firewall` or `metricsNetworks`',
+  ).describe(
+    "With `closed`, the daemons load and maintain nftables rules that only admit peers to the ports of Milvus' roles, etcd, MinIO and Pulsar. `open` opts out: see docs/hardening.md.",
+  ),
+  metricsNetworks: optional(networks, "none").describe(
+    "Networks (CIDR) that may scrape the metrics ports of Milvus and the daemons. Milvus also serves its unauthenticated management API on these ports.",
+  ),
+  firewall: optional(firewall, "the client ports and the daemons' port are open to all networks").describe(
+    "Also restrict the client ports and the daemons' port, to the peers and these networks.",
   ),
 });
 

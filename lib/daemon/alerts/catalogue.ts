@@ -228,6 +228,27 @@ export function scheduledMade(what: Scheduled, { name, job }: { name: string; jo
   };
 }
 
+export function firewallDown(node: string, downMs: number, reason: string): Alert {
+  return {
+    name: "FIREWALL_DOWN_ALERT",
+    severity: "critical",
+    fields: { node, down_for: seconds(downMs), reason },
+    summary: `the daemon of ${node} cannot load the firewall, so its internal ports may be open: ${reason}`,
+    sinceMs: downMs,
+  };
+}
+
+export function firewallUp(node: string, wasDownMs: number): Alert {
+  return {
+    name: "FIREWALL_UP_ALERT",
+    severity: "info",
+    fields: { node, was_down: seconds(wasDownMs) },
+    summary: `the firewall of ${node} matches the spec again after ${seconds(wasDownMs)}`,
+    sinceMs: wasDownMs,
+    resolves: "FIREWALL_DOWN_ALERT",
+  };
+}
+
 export function jobCrashed(fields: { job: string; type: string; crashes: number; reason: string }): Alert {
   const { job, type, crashes, reason } = fields;
   return {

@@ -3,6 +3,12 @@ import { peerServices } from "../../render";
 import type { Service } from "../../render/service";
 import type { Adapters, StepContext, StepExecutor } from "./step";
 
+/** Comes before any container starts, so that no internal port is ever open. */
+export const firewall: StepExecutor = {
+  isDone: async () => false,
+  run: ({ adapters, spec, signal }) => adapters.firewall.untilEnforced(spec, signal),
+};
+
 /** Writes this peer's rendered files. */
 export const configure: StepExecutor = {
   isDone: ({ adapters, spec, secrets }) => adapters.files.upToDate(spec, secrets),

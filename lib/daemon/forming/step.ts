@@ -12,6 +12,7 @@ import type { FormStep } from "../../plan/form";
 import type { EtcdMember } from "../../render";
 import type { Http } from "../../util/http";
 import { messageOf, until } from "../../util/wait";
+import type { Firewall } from "../firewall/host-firewall";
 import type { ImageCopies } from "../images/copies";
 
 /** The systems outside the daemon that steps use. Tests replace them by stand-ins. */
@@ -24,6 +25,7 @@ export interface Adapters {
   readonly store: Store;
   readonly membership: EtcdMembership;
   readonly files: RenderedFiles;
+  readonly firewall: Firewall;
   /** Why this VM can't hold a virtual IP (`10.0.0.10/24`), if it can't. */
   readonly obstacleTo: (virtualIp: string) => Promise<string | undefined>;
   /** Term of this peer while it leads, else undefined. */

@@ -23,13 +23,14 @@ export interface Blocked {
 }
 
 /** Resets connections of this host, by nftables. Each call replaces the rules of the one before. */
-export function blockConnections(ports: BarrierPorts, blocked: Blocked): Promise<void> {
-  return nft(ruleset(ports, blocked));
+export async function blockConnections(ports: BarrierPorts, blocked: Blocked): Promise<void> {
+  await nft(ruleset(ports, blocked));
 }
 
 /**
  * A connection is reset when it sends its next packet, even if that only repeats an earlier one. Both directions are blocked, because a
- * peer is also a client of this host's services.
+ * peer is also a client of this host's services. Sets are declared with `typeof`: nft up to 1.1.1, which the host may have, crashes when it
+ * lists a set that a newer nft has declared with `type`.
  */
 export function ruleset({ ours, etcd }: BarrierPorts, { peers, ownEtcd }: Blocked): string {
   const v4 = peers.filter((address) => !isIPv6(address));
@@ -38,10 +39,10 @@ export function ruleset({ ours, etcd }: BarrierPorts, { peers, ownEtcd }: Blocke
   return `table ${TABLE}
 delete table ${TABLE}
 table ${TABLE} {
-  set peers4 { type ipv4_addr; flags timeout; ${elements(v4)}}
-  set peers6 { type ipv6_addr; flags timeout; ${elements(v6)}}
-  set etcd4 { type ipv4_addr; flags timeout; ${elements(own.filter((address) => !isIPv6(address)))}}
-  set etcd6 { type ipv6_addr; flags timeout; ${elements(own.filter((address) => isIPv6(address)))}}
+  set peers4 { typeof ip daddr; flags timeout; ${elements(v4)}}
+  set peers6 { typeof ip6 daddr; flags timeout; ${elements(v6)}}
+  set etcd4 { typeof ip daddr; flags timeout; ${elements(own.filter((address) => !isIPv6(address)))}}
+  set etcd6 { typeof ip6 daddr; flags timeout; ${elements(own.filter((address) => isIPv6(address)))}}
   chain output {
     type filter hook output priority -10; policy accept;
     ip daddr @etcd4 tcp dport ${etcd} reject with tcp reset

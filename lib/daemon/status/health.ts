@@ -37,6 +37,7 @@ function isHealthy(peer: PeerStatus): boolean {
     peer.reachable &&
     peer.state === "member" &&
     peer.error === undefined &&
+    peer.firewallError === undefined &&
     peer.components.length > 0 &&
     peer.components.every((c) => c.health === "healthy" && !lacksDrives(c.detail)) &&
     !peer.disks?.some(({ state }) => state === "full") &&

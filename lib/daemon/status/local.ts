@@ -27,6 +27,7 @@ export interface LocalView {
   readonly drives?: MinioNode;
   /** Those that hold data of this peer. */
   readonly disks?: readonly Disk[];
+  readonly firewallError?: string;
 }
 
 /** Short, so that this peer answers within the deadline of the peer that asks for its status. */
@@ -34,7 +35,7 @@ const PROBE_MS = 1_200;
 
 /** The status of this peer: its containers, and what the components answer. Never throws. */
 export async function localStatus(view: LocalView): Promise<PeerStatus> {
-  const { identity, state, daemonVersion, certificatesEnd, disks, drives } = view;
+  const { identity, state, daemonVersion, certificatesEnd, disks, drives, firewallError } = view;
   const base = {
     name: identity.name,
     address: identity.address,
@@ -42,6 +43,7 @@ export async function localStatus(view: LocalView): Promise<PeerStatus> {
     state: state.state,
     daemonVersion,
     certificatesEnd,
+    ...(firewallError === undefined ? {} : { firewallError }),
     ...(disks ? { disks: [...disks] } : {}),
     ...(drives && drives.lost.length > 0 ? { drives: [...drives.lost] } : {}),
   };

@@ -20,6 +20,7 @@ const TASKS = [
   vm.reportFullDisks,
   vm.reportTakenPorts,
   vm.reportObstacle,
+  vm.awaitFirewall,
   cleanUp,
   backups.probeBackups,
   backups.fetchEtcdSnapshot,

@@ -89,6 +89,13 @@ export const reportFullDisks: PeerTask<z.infer<typeof neededSpace>, FullDisks> =
 
 const inSpec = z.strictObject({ spec });
 
+/** Waits until this VM's firewall covers the target of the change in progress. */
+export const awaitFirewall: PeerTask<z.infer<typeof inSpec>, void> = {
+  name: "await-firewall",
+  params: inSpec,
+  run: ({ spec }, { adapters, signal }) => adapters.firewall.untilEnforced(spec, signal),
+};
+
 /** Reports why this VM can't hold the virtual IP of a spec, if it can't. */
 export const reportObstacle: PeerTask<z.infer<typeof inSpec>, { obstacle?: string }> = {
   name: "report-virtual-ip-obstacle",

@@ -36,6 +36,7 @@ const submitted = (): unknown[] => daemon.asked("POST /jobs").map(({ body }) => 
 describe.each<[string, string, ClusterSpec, ClusterSpec]>([
   ["upgrade", "v2.3.4", three, withVersion(three, "v2.3.4").spec!],
   ["remove-node", "vm4", four, withoutPeer(four, "vm4").spec!],
+  ["internal-ports", "closed", three, { ...three, security: { ...three.security, internalPorts: "closed" } }],
   ["migrate-pulsar", "peer-3", three, withPulsarOn(three, "peer-3").spec!],
 ])("%s %s", (command, given, from, to) => {
   const steps = planChange(from, to).steps.map(({ title }, i) => `${i + 1}. ${title}`);

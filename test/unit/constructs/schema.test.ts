@@ -120,6 +120,8 @@ const everyProp: Required<
   deleteTimeoutSeconds: 1,
 };
 
+const firewallProps = { internalPorts: "closed", metricsNetworks: ["10.2.0.0/16"] } as const;
+
 type Part = (cluster: MilvusCluster, peer: Peer) => unknown;
 
 /** Every storage and every queue. A cluster has only one of each, so it takes several to set every attribute. */
@@ -188,7 +190,7 @@ const parts: [storage: Part, queue: Part, target?: BackupTargetProps][] = [
 function everything([storage, queue, target]: (typeof parts)[number]) {
   const stack = newStack();
   const backups = { ...everyProp.backups, ...(target && { target }) };
-  const cluster = newCluster(stack, { ...everyProp, backups });
+  const cluster = newCluster(stack, { ...everyProp, backups, security: firewallProps });
   const ssh = { ...login, sudo: true, sudoPassword: "p", timeoutSeconds: 10, jump: login };
   const proxy = "http://proxy.example:3128";
   const peer = new Peer(cluster, "peer-1", { address: "198.18.0.11", ssh, roles: ["query"], proxy });
@@ -261,7 +263,7 @@ describe("every property is checked at run time", () => {
   const { authentication, clientTls, internalTls, firewall } = everyProp;
   const grouped = {
     ssh,
-    security: { authentication, clientTls, internalTls, firewall },
+    security: { authentication, clientTls, internalTls, firewall, ...firewallProps },
     timeouts: { create: 1, update: 1, delete: 1 },
     importFrom: { tokenFile: "/t", caKeyFile: "/k" },
   };

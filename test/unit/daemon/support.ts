@@ -101,6 +101,17 @@ export class FakeHost {
   lost: Drift[] = [];
   /** Why this VM can't have the virtual IP. */
   obstacle: string | undefined;
+  /** Why this VM can't load the firewall. */
+  firewallError: string | undefined;
+  readonly firewall: Adapters["firewall"] = {
+    problem: undefined,
+    enforce: async () => false,
+    remove: async () => undefined,
+    untilEnforced: async () => {
+      if (this.firewallError) throw new Error(this.firewallError);
+      this.events.push("firewall");
+    },
+  };
   /** Free space by directory. All others have 1 TiB. */
   readonly freeBytes = new Map<string, number>();
 
@@ -118,6 +129,7 @@ export class FakeHost {
       membership: this.membership,
       term: () => this.term,
       obstacleTo: async () => this.obstacle,
+      firewall: this.firewall,
       files: Object.assign(files, {
         makeDataDir,
         lost: async () => this.lost,

@@ -42,14 +42,23 @@ async function member() {
     log: new MemoryLog().log,
   });
   const leave = async () => void host.events.push("left");
-  const o = { formation, state, secrets, compose: adapters.docker.compose, files: adapters.files, leave };
+  const firewall = { remove: async () => void host.events.push("firewall removed") };
+  const o = {
+    firewall,
+    formation,
+    state,
+    secrets,
+    compose: adapters.docker.compose,
+    files: adapters.files,
+    leave,
+  };
   return { host, state, dataRoot, o };
 }
 
 test("stops everything, forgets the cluster and its secrets, and keeps the data by default", async () => {
   const { host, state, dataRoot, o } = await member();
   await teardown(o, { deleteData: false });
-  expect(host.events).toEqual(["left", "down"]);
+  expect(host.events).toEqual(["left", "down", "firewall removed"]);
   expect(state.current).toEqual({ state: "unjoined" });
   expect(await readdir(dir.path())).toEqual(["data", "tls"]);
   expect((await readdir(dataRoot)).sort()).toEqual(

@@ -18,12 +18,13 @@ case "$1 $2" in
   "pull "*) [ ! -e "$(file "$last").missing" ] || { echo "manifest for $last not found" >&2; exit 1; }; [ ! -e "$DIR/pull-error" ] || { cat "$DIR/pull-error" >&2; exit 1; }; echo "$config" > "$DIR/pull-config"; echo sha256:pulled > "$(file "$last")" ;;
   "load "*) cat > "$DIR/loaded"; [ -s "$DIR/loaded" ] || { echo "unexpected EOF" >&2; exit 1; }; echo "Loaded image: example/daemon:1"; cat "$DIR/load-output" 2>/dev/null; echo "sha256:$(sha256sum < "$DIR/loaded" | cut -c 1-8)" > "$(file example/daemon:1)" ;;
   "build "*) [ ! -e "$DIR/build-error" ] || { cat "$DIR/build-error" >&2; exit 1; }
-    cp -a "$last" "$DIR/built"; echo "$http_proxy" > "$DIR/build-proxy"
+    for a; do case $a in milvus-onprem.build=*) echo "build=\${a#*=}" > "$DIR/image-build" ;; esac; done
+    rm -rf "$DIR/built"; cp -a "$last" "$DIR/built"; echo "$http_proxy" > "$DIR/build-proxy"
     for a; do [ "$before" != --tag ] || echo sha256:made > "$(file "$a")"; before=$a; done ;;
   "save "*) [ ! -e "$DIR/save-error" ] || { cat "$DIR/save-error" >&2; exit 1; }; echo "archive: $*" ;;
   "version "*) echo "27.0.0 " ;;
   "info "*) cat "$DIR/engine-proxy" 2>/dev/null ;;
-  "inspect "*) cat "$DIR/container" 2>/dev/null ;;
+  "inspect "*) case "$*" in *milvus-onprem.build*) cat "$DIR/$3-build" 2>/dev/null; exit ;; esac; cat "$DIR/container" 2>/dev/null ;;
   "run "*) case "$*" in *"--name milvus-onprem-keeper "*) exit ;; esac
     for a; do case $a in milvus-onprem.arguments=*) label=\${a#*=} ;; esac; done
     for a; do [ "$a" != daemon ] || break; image=$a; done

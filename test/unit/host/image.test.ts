@@ -61,7 +61,7 @@ test("names both solutions if a registry lacks the daemon's image and its base i
   const error = await failure(ensureImage(local.host, { reference: `registry.example/${DAEMON_IMAGE}` }));
   expect(error.message).toContain("the registry has no image of this name and tag");
   expect(error.message).toContain(
-    "Or push registry.example/node:24-bookworm-slim and registry.example/docker:28.5.1-cli: the VM builds the image from them",
+    "Or push registry.example/node:24-trixie-slim and registry.example/docker:28.5.1-cli: the VM builds the image from them",
   );
 });
 

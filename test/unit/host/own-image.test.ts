@@ -1,7 +1,7 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { ensureImage } from "../../../lib/host";
+import { ensureImage, missingParts, updateOwnImage } from "../../../lib/host";
 import { buildOwnImage, DOCKERFILE, isOwnImage } from "../../../lib/host/own-image";
 import type { ownProgram } from "../../../lib/host/own-program";
 import { DAEMON_IMAGE } from "../../../lib/cluster/defaults";
@@ -34,7 +34,7 @@ test("builds the daemon's image on the VM from public images and this release's 
   });
   expect(docker.changes()).toEqual(["pull", "pull", "build"]);
   expect(docker.log().filter((line) => line.startsWith("pull "))).toEqual([
-    "pull --quiet node:24-bookworm-slim",
+    "pull --quiet node:24-trixie-slim",
     expect.stringMatching(/^pull --quiet docker:[\d.]+-cli$/),
   ]);
   expect(readFileSync(at("built/Dockerfile"), "utf8").replaceAll(local.dir, "")).toBe(DOCKERFILE);
@@ -42,6 +42,38 @@ test("builds the daemon's image on the VM from public images and this release's 
   expect(statSync(at("built/milvus-onprem")).mode & 0o777).toBe(0o755);
   expect((await ensureImage(local.host, { reference: DAEMON_IMAGE })).how).toBe("present");
   expect(docker.changes()).toEqual([]);
+});
+
+describe("another build of the same version", () => {
+  const missing = (image = DAEMON_IMAGE): Promise<string[]> =>
+    missingParts(local.host, { image, dataRoot: local.dir });
+  const OUTDATED = "this package's build of the daemon";
+
+  beforeEach(async () => {
+    await buildOwnImage(local.host, { reference: DAEMON_IMAGE, program: gzipSync("older") });
+    copyFileSync(at("image-build"), at("container-build"));
+    docker.changes();
+  });
+
+  test("is replaced in the image without a pull, once", async () => {
+    expect(await updateOwnImage(local.host, DAEMON_IMAGE)).toBe(true);
+    expect(docker.changes()).toEqual(["build"]);
+    expect(readFileSync(at("built/Dockerfile"), "utf8")).toMatch(`FROM ${DAEMON_IMAGE}\nCOPY milvus-onprem `);
+    expect(readFileSync(at("built/milvus-onprem"), "utf8")).toBe("#!/usr/bin/env node\n");
+    expect(await updateOwnImage(local.host, DAEMON_IMAGE)).toBe(false);
+  });
+
+  test("is reported until the daemon's container has this build", async () => {
+    await updateOwnImage(local.host, DAEMON_IMAGE);
+    expect(await missing()).toContain(OUTDATED);
+    copyFileSync(at("image-build"), at("container-build"));
+    expect(await missing()).not.toContain(OUTDATED);
+  });
+
+  test("is left alone in an image with another tag", async () => {
+    expect(await updateOwnImage(local.host, "milvus-onprem:pinned")).toBe(false);
+    expect(await missing("milvus-onprem:pinned")).not.toContain(OUTDATED);
+  });
 });
 
 describe("the daemon's image in another registry", () => {
@@ -56,7 +88,7 @@ describe("the daemon's image in another registry", () => {
     writeFileSync(`${fileOf(reference)}.missing`, "");
     expect((await ensureImage(local.host, { reference })).how).toBe("made");
     expect(docker.log().find((line) => line.startsWith("build "))).toContain(
-      "--build-arg NODE=198.18.0.2:5000/mirror/node:24-bookworm-slim",
+      "--build-arg NODE=198.18.0.2:5000/mirror/node:24-trixie-slim",
     );
   });
 

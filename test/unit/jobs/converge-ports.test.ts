@@ -69,3 +69,24 @@ test("stops nothing if a new port is already in use", async () => {
     other.close();
   }
 });
+
+test("refuses a load balancer's port that is in use, which the firewall would block", async () => {
+  const lb = await freePort();
+  const other: Server = createServer().listen(lb, "127.0.0.1");
+  await once(other, "listening");
+  const job = jobOf(peers, { from, to: changed(peers, { ports: { ...from.ports, lb } }) });
+  await expect(job.run(peers.elect("peer-1")).finally(() => other.close())).rejects.toThrow(
+    `already in use: port ${lb} of peer-1`,
+  );
+});
+
+test("doesn't commit closed ports while a peer can't load the firewall", async () => {
+  const closed = changed(peers, { security: { ...from.security, internalPorts: "closed" } });
+  const job = jobOf(peers, { from, to: closed });
+  peers.of("peer-3").host.firewallError = "nft failed";
+  await expect(job.run(peers.elect("peer-1"))).rejects.toThrow(/peer-3.*nft failed/);
+  expect(committed(peers).spec).toEqual(from);
+  peers.of("peer-3").host.firewallError = undefined;
+  await job.run(peers.elect("peer-1"));
+  expect(committed(peers).spec).toEqual(closed);
+});

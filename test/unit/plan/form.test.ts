@@ -53,7 +53,9 @@ test("checks external services first, and waits only for components that the clu
 
 test("has each kind of step at most once, in a fixed order", () => {
   const queue = { externalKafka: { brokers: ["kafka:9092"] } };
-  const outside = formSteps(spec({ queue, virtualIp: "198.18.0.10/24" }));
+  const outside = formSteps(
+    spec({ queue, virtualIp: "198.18.0.10/24", security: { internalPorts: "closed" } }),
+  );
   for (const steps of [formSteps(spec()), outside]) {
     const order = steps.map((step) => FORM_STEP_KINDS.indexOf(step.kind));
     expect(order).toEqual([...new Set(order)].sort((a, b) => a - b));

@@ -6,7 +6,7 @@ import type { ClusterSpecInput } from "../../../lib/cluster/spec";
 import { RECOMMENDED_VERSION } from "../../../lib/cluster/version";
 import { spec } from "../cluster/fixture";
 
-const FIREWALL = { firewall: { clients: ["10.0.0.0/8"], operators: [] } };
+const FIREWALL = { internalPorts: "closed" } as const;
 const warned = (input: Partial<ClusterSpecInput>): string[] =>
   knownHoles(spec(input)).map(({ path: at, message }) => `${at}: ${message}`);
 /** CVE numbers in the warnings. */
@@ -19,7 +19,8 @@ test("warns once for each program, with all its known holes and what to do", () 
   expect(warned({ version: "v2.3.5" })).toEqual([
     "version: Milvus 2.3.5 has known security holes: whoever reaches Milvus can do everything without a password (CVE-2025-64513); whoever " +
       "reaches a metrics port of Milvus can read and change all data (CVE-2026-26190); whoever reaches a metrics port of Milvus can stop it " +
-      "(CVE-2026-69111). To close them, use 2.5.27 or newer, and set security.firewall, which closes internal ports to all but the peers",
+      "(CVE-2026-69111). To close them, use 2.5.27 or newer, and " +
+      'set security.internalPorts to "closed"',
   ]);
 });
 
@@ -32,6 +33,16 @@ describe("warns only of holes that matter in this cluster", () => {
     ["passwords, open ports", {}, ["CVE-2025-64513", "CVE-2026-26190", "CVE-2026-69111"]],
     ["no passwords", { authentication: false }, ["CVE-2026-26190", "CVE-2026-69111"]],
     ["ports that only peers reach", FIREWALL, ["CVE-2025-64513"]],
+    [
+      "rules that no daemon loads",
+      { firewall: { clients: ["10.0.0.0/8"] } },
+      ["CVE-2025-64513", "CVE-2026-26190", "CVE-2026-69111"],
+    ],
+    [
+      "metrics ports that others reach",
+      { ...FIREWALL, authentication: false, metricsNetworks: ["10.0.0.0/8"] },
+      ["CVE-2026-26190", "CVE-2026-69111"],
+    ],
     ["neither", { authentication: false, ...FIREWALL }, []],
   ])("%s", (_, security, expected) => {
     expect(numbers({ version: "v2.3.5", security })).toEqual(expected);
@@ -71,7 +82,7 @@ const NAMES = { milvus: "Milvus", etcd: "etcd", minio: "MinIO" };
 const MATTERS = {
   always: "always",
   passwords: "Milvus asks for passwords",
-  "open ports": "there is no `security.firewall`",
+  "open ports": "the port is open to others",
 };
 const fixes = (affected: readonly AffectedVersions[]): string =>
   affected.flatMap(({ fixedIn }) => fixedIn ?? []).join(", ") || "no release that we know of";

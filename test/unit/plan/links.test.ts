@@ -3,7 +3,7 @@ import { peers, spec } from "../cluster/fixture";
 
 const clients = { clients: ["10.0.0.0/8"], operators: [] };
 
-test("shows what is open by default", () => {
+test("shows what is open without a firewall", () => {
   expect(links(spec())).toEqual([
     "clients to Milvus: user and password, no TLS",
     "among Milvus' roles: no TLS",
@@ -16,14 +16,19 @@ test("shows what is open by default", () => {
 });
 
 test("shows a cluster with everything protected", () => {
-  const security = { clientTls: "mutual", internalTls: true, firewall: clients } as const;
+  const security = {
+    clientTls: "mutual",
+    internalTls: true,
+    internalPorts: "closed",
+    firewall: clients,
+  } as const;
   expect(links(spec({ version: "v2.6.22", queue: undefined, security }))).toEqual([
     "clients to Milvus: user and password, mutual TLS",
     "among Milvus' roles: TLS",
     "Milvus to etcd: mutual TLS, as a user that sees by-dev/ and woodpecker/ alone",
     "etcd members and daemons: mutual TLS",
     "Milvus to MinIO: TLS, as a user that sees bucket milvus-bucket alone",
-    "our ports: an nftables ruleset is generated on each peer, to be loaded there",
+    "our ports: internal ports for peers only; client ports for 10.0.0.0/8; daemons for peers only",
   ]);
 });
 

@@ -50,13 +50,6 @@ test("a move that stopped halfway is undone by moving back", () => {
   expect(titles(forth)).toContainEqual(expect.stringMatching(/^move Pulsar from peer-2 to peer-3: /));
 });
 
-test("with a firewall, the plan says which ports to open on the new host first", () => {
-  const firewall = { security: { firewall: { clients: ["10.0.0.0/8"], operators: [] } } };
-  expect(warned(change(on("peer-2", firewall), on("peer-3", firewall)))).toContain(
-    "warning queue.pulsarSingleton.host: before the apply, open ports 6650 and 8080 of peer-3 to the other peers: the ruleset that is loaded there has them closed",
-  );
-});
-
 describe("refuses to move Pulsar", () => {
   test("to a peer that joins in the same change, or from one that leaves in it", () => {
     const says = (from: string, to: string, why: string): string =>

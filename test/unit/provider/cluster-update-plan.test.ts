@@ -3,6 +3,7 @@ import type { Fields } from "../../../lib/provider/framework/schema";
 import { cluster } from "../../../lib/provider/resources/cluster/cluster";
 import { specInput } from "../../../lib/provider/resources/cluster/spec-input";
 import { compileSpec } from "../../../lib/cluster/compile";
+import { withFirewallDefault } from "../../../lib/cluster/firewall";
 import { CONFIG, peer, PEERS, pool } from "./cluster-config";
 import { planResource } from "./plan-resource";
 
@@ -21,11 +22,12 @@ async function formed(change: object = {}): Promise<Fields> {
 async function update(change: object, o: { before?: object; inForce?: object } = {}) {
   const prior = await formed(o.before);
   const config = { ...CONFIG, ...o.before, ...change } as unknown as Fields;
-  const kept = o.inForce ? { inForce: o.inForce } : {};
+  const kept = { inForce: o.inForce ?? { generation: 1, spec: await compiled(o.before) } };
   return { prior, ...(await planResource(cluster, { prior, config, private: kept })) };
 }
 
-const compiled = async (change: object = {}) => compileSpec(specInput((await formed(change)) as never)).spec!;
+const compiled = async (change: object = {}) =>
+  compileSpec(withFirewallDefault(specInput((await formed(change)) as never))).spec!;
 const ALL = "peer-1, peer-2, peer-3";
 const CHECK = "see that every peer and component is healthy, and that reads and writes work";
 const VERIFY = `test inserts and searches through the load balancers of ${ALL}`;
@@ -254,5 +256,28 @@ describe("a change that is known only at apply", () => {
       NonNullable<typeof cluster.update>
     >[0]);
     expect(await update).toEqual({});
+  });
+});
+
+describe("a state of an earlier release", () => {
+  const planned = async (before: object, change: object = {}) => {
+    const config = { ...CONFIG, ...before, ...change } as unknown as Fields;
+    const prior = await formed(before);
+    return { prior, ...(await planResource(cluster, { prior, config, private: {} })) };
+  };
+
+  test("keeps its ports open, with a warning", async () => {
+    const { values, prior, warnings } = await planned({});
+    expect(values.rollout).toEqual(prior.rollout);
+    expect(warnings).toEqual([expect.stringContaining('security: { internalPorts: "closed" }')]);
+  });
+
+  test.each([
+    [{}, { security: { internal_ports: "closed" } }],
+    [{ security: { firewall: { clients: ["10.0.0.0/8"] } } }, {}],
+  ])("with %j and the change %j gets a step that loads the firewall", async (before, change) => {
+    const { values, warnings } = await planned(before, change);
+    expect(values.rollout).toContainEqual(expect.stringMatching(/^load the firewall on /));
+    expect([values.generation, warnings]).toEqual([UNKNOWN, []]);
   });
 });

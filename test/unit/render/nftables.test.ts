@@ -33,9 +33,9 @@ test("filters all ports that the peer uses, and no others", () => {
   expect(filtering[0]).toBe("tcp dport != $ours accept");
 });
 
-test("only TCP to our ports is dropped: not UDP, not ICMP, not the neighbour discovery of IPv6", () => {
-  const drops = rules(firewalled(), "peer-1").filter((line) => line.endsWith("drop"));
-  expect(drops).toEqual(["tcp dport $ours counter drop"]);
+test("only TCP to our ports is rejected: not UDP, not ICMP, not the neighbour discovery of IPv6", () => {
+  const drops = rules(firewalled(), "peer-1").filter((line) => /drop|reject/.test(line));
+  expect(drops).toEqual(["tcp dport $ours counter reject with tcp reset"]);
 });
 
 test("peers reach everything, clients the load balancer, operators the daemon", () => {
@@ -43,25 +43,44 @@ test("peers reach everything, clients the load balancer, operators the daemon", 
     "ip saddr { 198.18.0.11, 198.18.0.12, 198.18.0.13 } accept",
     "ip saddr { 10.0.0.0/8 } tcp dport { 19537 } accept",
     "ip6 saddr { fd00:1::/32 } tcp dport { 19537 } accept",
-    "ip saddr { 198.18.0.2/32 } tcp dport 19500 accept",
+    "ip saddr { 198.18.0.2/32 } tcp dport { 19500 } accept",
   ]);
 });
 
 test("with TLS, clients reach REST at its own port", () => {
   const tls = firewalled({ security: { firewall: FIREWALL, clientTls: "server" } });
   expect(file(tls, "peer-1", "nftables.conf")).toContain(
-    "ip saddr { 10.0.0.0/8 } tcp dport { 19537, 19533 } accept",
+    "ip saddr { 10.0.0.0/8 } tcp dport { 19533, 19537 } accept",
   );
 });
 
 test("without operators, only peers reach the daemon", () => {
   const closed = firewalled({ security: { firewall: { clients: ["10.0.0.0/8"], operators: [] } } });
-  expect(file(closed, "peer-1", "nftables.conf")).not.toMatch("dport 19500");
+  expect(file(closed, "peer-1", "nftables.conf")).not.toMatch("dport { 19500 }");
+});
+
+test("by default, everybody reaches the client port and the daemon, and nothing else", () => {
+  const accepted = rules(spec({ security: { internalPorts: "closed" } }), "peer-1").filter((line) =>
+    line.endsWith("} accept"),
+  );
+  expect(accepted).toEqual([
+    "ip saddr { 198.18.0.11, 198.18.0.12, 198.18.0.13 } accept",
+    "tcp dport { 19537 } accept",
+    "tcp dport { 19500 } accept",
+  ]);
+});
+
+test("metrics networks reach the metrics ports of Milvus and the daemon", () => {
+  const scraped = firewalled({ security: { firewall: FIREWALL, metricsNetworks: ["10.7.0.0/24"] } });
+  expect(rules(scraped, "peer-1")).toContain(
+    "ip saddr { 10.7.0.0/24 } tcp dport { 9091, 9092, 9093, 9094, 9095, 19500 } accept",
+  );
 });
 
 const v6 = peers(3).map((peer, i) => (i === 0 ? peer : { ...peer, address: `fd00::${i}` }));
 const cases: [title: string, compiled: () => ClusterSpec][] = [
   ["a cluster", firewalled],
+  ["the default", () => spec({ security: { internalPorts: "closed", metricsNetworks: ["fd00::/8"] } })],
   ["IPv4 and IPv6 peers", () => firewalled({ peers: v6 })],
   [
     "clients in overlapping networks, one with host bits",

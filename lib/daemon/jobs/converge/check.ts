@@ -27,6 +27,7 @@ import {
   steadyPeers,
 } from "./context";
 import { ServiceGate } from "./gate";
+import { refuseTakenPorts } from "./network";
 import { handOutSecrets } from "./replace-secrets";
 
 const PEER_MS = 30_000;
@@ -42,6 +43,7 @@ export const check: ChangeExecutor = {
     const { from } = ctx.params;
     await refuseOlderMilvus(ctx);
     await refuseUnhealthy(ctx);
+    await refuseTakenPorts(ctx);
     await refuseSmallQuota(ctx);
     const going = from.peers.filter((peer) => !steadyPeers(ctx.params).includes(peer));
     if (!isRepair(ctx.params)) await refuseLostDrives(ctx, namesOf(going));

@@ -15,7 +15,7 @@ import { beginPulsar, emptyPulsar } from "./empty-pulsar";
 import { allowMilvus, joinEtcd, leaveEtcd, rejoinEtcd } from "./etcd";
 import { commit, verify } from "./finish";
 import { movePulsar } from "./move-pulsar";
-import { checkVirtualIp, movePorts } from "./network";
+import { checkVirtualIp, loadFirewall, movePorts } from "./network";
 import { admit, dismiss, stop } from "./peers";
 import { heal, repair } from "./repair";
 import { grant, revoke } from "./replace-secrets";
@@ -72,6 +72,7 @@ const EXECUTORS: Readonly<Record<ChangeStepKind, ChangeExecutor>> = {
   check,
   reach,
   address: checkVirtualIp,
+  firewall: loadFirewall,
   admit,
   renew,
   pull,

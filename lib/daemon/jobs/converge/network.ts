@@ -1,8 +1,9 @@
+import { namesOf } from "../../../cluster/host";
 import { virtualAddress } from "../../../cluster/virtual-ip";
 import { startLayers } from "../../../plan/layers";
 import { newPorts } from "../../../plan/ports";
 import { reportMade, servicesOn, writeFiles } from "../../tasks/containers";
-import { reportObstacle, reportTakenPorts } from "../../tasks/vm";
+import { awaitFirewall, reportObstacle, reportTakenPorts } from "../../tasks/vm";
 import { certifyForEtcd } from "./certificates";
 import { recreateOn, stopInLayers } from "./containers";
 import { beginChange, steadyPeers, type ChangeContext, type ChangeExecutor } from "./context";
@@ -24,6 +25,20 @@ export const checkVirtualIp: ChangeExecutor = {
   },
 };
 
+/** Each daemon loads its rules as soon as the change is recorded in etcd. New peers do when they are admitted. */
+export const loadFirewall: ChangeExecutor = {
+  run: async (ctx) => {
+    await beginChange(ctx);
+    await untilFirewallOn(ctx, namesOf(steadyPeers(ctx.params)));
+  },
+};
+
+export async function untilFirewallOn(ctx: ChangeContext, peers: readonly string[]): Promise<void> {
+  const { to: spec } = ctx.params;
+  const o = { spec, deadlineMs: PEER_MS };
+  await Promise.all(peers.map((name) => ctx.tasks.run(name, awaitFirewall, { spec }, o)));
+}
+
 async function fromEachPeer(ctx: ChangeContext, ask: (name: string) => Promise<string[]>): Promise<string[]> {
   return (await Promise.all(steadyPeers(ctx.params).map(({ name }) => ask(name)))).flat();
 }
@@ -35,11 +50,8 @@ type Due = ReadonlyMap<string, readonly string[]>;
 export const movePorts: ChangeExecutor = {
   run: async (ctx, { services = [] }) => {
     const { to: spec } = ctx.params;
-    if (ctx.result["portsMove"] === undefined) await refuseTaken(ctx);
     await beginChange(ctx);
     await certifyForEtcd(ctx);
-    // Otherwise a later leader would take our own services on the new ports for other programs.
-    await ctx.setResult({ portsMove: true });
     ctx.safePoint();
     const due = await dueOn(ctx, services);
     await stopInLayers(ctx, spec, ({ name }) => due.get(name)!);
@@ -52,11 +64,12 @@ export const movePorts: ChangeExecutor = {
   },
 };
 
-/** A port that another program uses would keep a stopped service from starting again. */
-async function refuseTaken(ctx: ChangeContext): Promise<void> {
+/** If another program, such as sshd, listens on a new port, our service couldn't start, and the firewall would block that program. */
+export async function refuseTakenPorts(ctx: ChangeContext): Promise<void> {
   const { to: spec } = ctx.params;
   const taken = await fromEachPeer(ctx, async (name) => {
     const ports = newPorts(ctx.params, name);
+    if (ports.length === 0) return [];
     const found = await ctx.tasks.run(name, reportTakenPorts, { ports }, { spec, deadlineMs: PEER_MS });
     return found.taken.map((port) => `port ${port} of ${name}`);
   });

@@ -1,14 +1,16 @@
 import { hasEtcd } from "../../../cluster/etcd";
-import { peerOf } from "../../../cluster/host";
+import { hasFirewall } from "../../../cluster/firewall";
+import { namesOf, peerOf } from "../../../cluster/host";
 import { ETCD_ROOT } from "../../../cluster/paths";
 import type { ClusterSpec } from "../../../cluster/spec";
 import { dismissPeer, stopServices } from "../../tasks/containers";
 import { MOVE_MS } from "../../tasks/hand-over";
 import { leaveToNextLeader, attempt } from "../steps";
 import { testNewPeer } from "./backups";
-import { beginChange, type ChangeContext, type ChangeExecutor } from "./context";
+import { beginChange, steadyPeers, type ChangeContext, type ChangeExecutor } from "./context";
 import { memberOf, refuseOldData } from "./etcd";
 import { ServiceGate } from "./gate";
+import { untilFirewallOn } from "./network";
 
 /** All grace periods of a peer one after the other, after its query node has handed over. */
 const STOP_MS = 300_000 + MOVE_MS;
@@ -23,6 +25,7 @@ export const admit: ChangeExecutor = {
       const peer = peerOf(spec, name);
       await ctx.adapters.membership.admit(name);
       await ctx.tasks.admit(peer, { spec, secrets, ...others }, ctx.signal);
+      if (hasFirewall(spec)) await untilFirewallOn(ctx, [...namesOf(steadyPeers(ctx.params)), name]);
       await testNewPeer(ctx, name);
       if (hasEtcd(spec, peer) && !(await memberOf(ctx, peer))) await refuseOldData(ctx, name);
     }

@@ -1,5 +1,6 @@
 import type { SpecReply } from "../../../api/wire";
 import { compileSpec } from "../../../cluster/compile";
+import { predatesFirewall } from "../../../cluster/firewall";
 import { isSamePlace } from "../../../cluster/host";
 import { withDaemonOf } from "../../../cluster/same";
 import type { ClusterSpec, PeerSpec, Problem } from "../../../cluster/spec";
@@ -32,6 +33,12 @@ export const driftOf = ({ drift }: ClusterModel): readonly Drift[] => (drift ?? 
 /** Undefined if no peer has been asked yet. */
 export function lastHeard(kept: Private): InForce | undefined {
   return kept.inForce as InForce | undefined;
+}
+
+/** Whether an existing cluster predates the firewall. Since 0.3.0, creating or importing a cluster always stores its spec. */
+export function predates(kept: Private): boolean {
+  const known = lastHeard(kept);
+  return !known || predatesFirewall(known.spec);
 }
 
 /** The spec that a change starts from: what the peers reported last, otherwise what the state describes. */

@@ -1,4 +1,5 @@
 import { compileSpec } from "../../../cluster/compile";
+import { predatesFirewall, withFirewallDefault } from "../../../cluster/firewall";
 import { inputOf } from "../../../cluster/input";
 import { sameSpec, withDaemonOf, withoutInstances } from "../../../cluster/same";
 import type { ClusterSpec, ClusterSpecInput } from "../../../cluster/spec";
@@ -22,7 +23,7 @@ interface Followed {
  * only the others. The state is not changed if this release doesn't know the version of Milvus. Secrets always stay as the state has them.
  */
 export function follow(state: ClusterModel, found: ClusterSpec): Followed {
-  const known = compileSpec(specInput(state)).spec;
+  const known = specOf(state, found);
   const inForce = {
     ...withoutInstances(found),
     secrets: known?.secrets,
@@ -43,12 +44,21 @@ export function follow(state: ClusterModel, found: ClusterSpec): Followed {
   return { state: withDefaults(followed, state.peers, spec), missed: known ? differences(known, spec) : [] };
 }
 
+/** The spec that a state describes, with the firewall's default that applied when the current spec was made. */
+export function specOf(state: ClusterModel, current: ClusterSpec): ClusterSpec | undefined {
+  const input = specInput(state);
+  return compileSpec(predatesFirewall(current) ? input : withFirewallDefault(input)).spec;
+}
+
 /** The attributes for an input, without peers and secrets: the reverse of specInput. */
 export function specAttributes(input: ClusterSpecInput): Partial<ClusterModel> {
-  const { config, ...others } = input;
+  const { config, security, ...others } = input;
+  // Programs leave the default out.
+  const internalPorts = security?.internalPorts === "closed" ? undefined : security?.internalPorts;
   const text = config && Object.fromEntries(Object.entries(config).map(([k, v]) => [k, String(v)]));
   const known = {
     ...others,
+    security: security && { ...security, internalPorts },
     peers: undefined,
     secretConfig: undefined,
     outsideSecrets: undefined,
@@ -61,7 +71,7 @@ export function specAttributes(input: ClusterSpecInput): Partial<ClusterModel> {
 }
 
 function ifItAsksFor(spec: ClusterSpec, candidate: ClusterModel, otherwise: ClusterModel): ClusterModel {
-  const asked = compileSpec(specInput(candidate)).spec;
+  const asked = specOf(candidate, spec);
   return asked && sameSpec(asked, spec) ? candidate : otherwise;
 }
 

@@ -1,4 +1,3 @@
-import { compileSpec } from "../../../cluster/compile";
 import type { ImportId, ImportLogin } from "../../../cluster/import-id";
 import { inputOf } from "../../../cluster/input";
 import { sameSpec, withoutInstances } from "../../../cluster/same";
@@ -18,12 +17,11 @@ import { idOfMember, type PeerReference } from "../peer-reference";
 import { LOOK_SECONDS, withSessions } from "../peer-session";
 import { remember } from "./changes";
 import { contextOf, described } from "./described";
-import { specAttributes } from "./follow";
+import { specAttributes, specOf } from "./follow";
 import { sessionsFor } from "./peers";
 import { recorded } from "./recording";
 import { clusterAttributes, type ClusterModel } from "./schema";
 import { outsideAttributes } from "./secrets";
-import { specInput } from "./spec-input";
 
 /** Imports a formed cluster from what its peers report. */
 export async function importCluster(text: string, c: Context): Promise<Partial<ClusterModel>> {
@@ -59,7 +57,7 @@ function known(spec: ClusterSpec): ClusterSpec {
 
 /** Refuses an import that doesn't match the current spec: the next apply would change the cluster. */
 function refuseOther(said: ClusterModel, spec: ClusterSpec): void {
-  const asked = compileSpec(specInput(said)).spec;
+  const asked = specOf(said, spec);
   if (asked && sameSpec({ ...asked, secrets: spec.secrets }, withoutInstances(spec))) return;
   throw failure(
     `Cluster ${spec.name} has settings that a program can't express`,

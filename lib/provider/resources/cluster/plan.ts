@@ -3,6 +3,7 @@ import { restoreProblem, restoreTitle } from "../../../cluster/restore-from";
 import type { ClusterSpec, ClusterSpecInput, CompileResult, Problem } from "../../../cluster/spec";
 import { checkNewPeerName } from "../../../cluster/validators";
 import { clientEndpoint } from "../../../cluster/virtual-ip";
+import { openPortsWarnings } from "../../../plan/firewall";
 import { formSteps } from "../../../plan/form";
 import { knownHoles } from "../../../plan/holes";
 import { links, summary } from "../../../plan/summary";
@@ -13,6 +14,7 @@ import {
   hasUnseenVm,
   lastHeard,
   peerIds,
+  predates,
   problemsOf,
   startOf,
   type Planned,
@@ -32,7 +34,8 @@ export function planCluster(c: PlanContext<ClusterAttributes>): void {
   if (c.prior !== null && c.changed("token")) c.planned.context = UNKNOWN;
   if (c.prior !== null && c.planned.restore_from !== null && c.changed("restore_from")) restoresNothing(c);
   const marks = secretMarks(c.planned, c.prior, lastHeard(c.private)?.spec);
-  const wanted = marks === UNKNOWN ? undefined : desired(c.planned, marks);
+  const wanted =
+    marks === UNKNOWN ? undefined : desired(c.planned, marks, c.prior !== null && predates(c.private));
   if (!wanted) return leaveOpen(c);
   // While addresses are unknown, a spec is accepted if any kind of address makes it valid.
   const { problems, spec } = wanted.results.find((result) => result.spec) ?? wanted.results[0];
@@ -45,7 +48,7 @@ export function planCluster(c: PlanContext<ClusterAttributes>): void {
   if (c.prior === null || mustCheckOutsideSecrets(c.planned, c.prior))
     c.diagnostics.add(...secretProblems(c.planned, wanted.input));
   if (!spec) return;
-  report(c.diagnostics, knownHoles(spec));
+  report(c.diagnostics, [...openPortsWarnings(spec), ...knownHoles(spec)]);
   if (c.prior === null) planCreation(c, spec, wanted);
   else if (!wanted.addressesKnown || hasUnseenVm(c.planned, startOf(c.private, c.prior)?.spec ?? spec))
     leaveOpen(c);

@@ -3,6 +3,7 @@ import type { DriftReply, StatusReply } from "../../../api/wire";
 import type { ClusterSpec } from "../../../cluster/spec";
 import type { Loaded } from "../../../plan/crowded";
 import { driftText, type Drift } from "../../../plan/drift";
+import { knownHoles } from "../../../plan/holes";
 import { lostWithoutDaemon, pathsToLookAt, renderedPaths } from "../../../plan/lost";
 import { outdated } from "../../../plan/shown-files";
 import { thinText } from "../../../plan/resilience";
@@ -95,6 +96,7 @@ async function lookAtCluster(
       `Cluster ${found.spec.name} can't lose as much as usual`,
       `${thin}. See milvus-onprem status.`,
     );
+  warnOpenPorts(c, found.spec, status);
   const { state, missed } = follow(c.state, found.spec);
   if (missed.length > 0) warnMissed(c, found, missed);
   const silent = sessions.filter(({ name }) => !seen || seen.missing.some(({ peer }) => peer === name));
@@ -156,6 +158,19 @@ const isSame =
 async function loadedNow(sessions: readonly PeerSession[]): Promise<readonly Loaded[] | undefined> {
   const reply = await soonest(sessions, ({ daemon }) => daemon.loaded()).catch(() => undefined);
   return reply?.collections;
+}
+
+/** A plan leaves out the vulnerabilities that the firewall covers, so they are listed here if a peer hasn't loaded it. */
+function warnOpenPorts({ diagnostics }: Context, spec: ClusterSpec, { peers }: StatusReply): void {
+  const failed = peers.flatMap(({ name, firewallError: why }) =>
+    why === undefined ? [] : [`${name}: ${why}`],
+  );
+  if (failed.length === 0) return;
+  const exposed = knownHoles({ ...spec, security: { ...spec.security, internalPorts: "open" } }, spec);
+  const effect =
+    "Anybody who can reach these peers may be able to read and delete all data. See docs/hardening.md.";
+  const lines = [...failed, effect, ...exposed.map(({ message }) => message.replace(/ To close them.*/, ""))];
+  diagnostics.warning(`The firewall of cluster ${spec.name} is not loaded on every peer`, lines.join("\n"));
 }
 
 function warnMissed(

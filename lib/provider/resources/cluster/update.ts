@@ -9,7 +9,7 @@ import { failure, type UNKNOWN, type UpdateContext } from "../../framework";
 import { log } from "../../log";
 import type { PeerReference } from "../peer-reference";
 import { LOOK_SECONDS, soonest, withSessions, type PeerSession } from "../peer-session";
-import { changeOf, driftOf, lastHeard, problemsOf, startOf } from "./changes";
+import { changeOf, driftOf, lastHeard, predates, problemsOf, startOf } from "./changes";
 import { converge, repairPeers } from "./converge";
 import { contextOf, described, knownOf, seen } from "./described";
 import { compiled, refuse } from "./desired";
@@ -59,7 +59,7 @@ async function changed(c: UpdateContext<ClusterAttributes>): Promise<Partial<Clu
 function wantedSpec({ planned, prior, private: kept }: UpdateContext<ClusterAttributes>): ClusterSpec {
   if (mustCheckOutsideSecrets(planned, prior)) refuse(secretProblems(planned, specInput(planned)));
   const marks = secretMarks(planned, prior, lastHeard(kept)?.spec);
-  return compiled(planned, marks as Exclude<typeof marks, typeof UNKNOWN>);
+  return compiled(planned, marks as Exclude<typeof marks, typeof UNKNOWN>, predates(kept));
 }
 
 /** Makes the planned change. The sessions use the new token. */

@@ -47,7 +47,7 @@ interface PrepareOptions {
  * Installs Docker, the daemon's image, the peer's identity and the daemon on the VM. Skips what is there already.
  */
 export async function prepare(peer: PeerModel, session: PeerSession, o: PrepareOptions): Promise<Prepared> {
-  const { ensureDocker, hideProxy } = await import("../../../host/index.js");
+  const { ensureDocker, hideProxy, updateOwnImage } = await import("../../../host/index.js");
   const host = await session.host();
   const proxy = await proxyOf(peer);
   const dockerVersion = await ensureDocker(host, { install: peer.install_docker, proxy, facts: o.facts });
@@ -55,6 +55,7 @@ export async function prepare(peer: PeerModel, session: PeerSession, o: PrepareO
   const { image, release } = await bringImage(peer, host);
   log.info(`${peer.name}: Docker ${dockerVersion}, image ${peer.daemon_image} ${image.how}`);
   try {
+    if (await updateOwnImage(host, peer.daemon_image)) log.info(`${peer.name}: the image has this build now`);
     await startPeer(peer, host, o);
     return { dockerVersion, daemonVersion: await daemonVersion(session) };
   } finally {

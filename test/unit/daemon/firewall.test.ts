@@ -1,0 +1,117 @@
+import type { ClusterSpec } from "../../../lib/cluster/spec";
+import { type Alert } from "../../../lib/daemon/alerts/alert";
+import { FirewallWatch } from "../../../lib/daemon/firewall/firewall-watch";
+import { HostFirewall } from "../../../lib/daemon/firewall/host-firewall";
+import { PeerAddresses } from "../../../lib/daemon/firewall/peer-addresses";
+import { peers, spec } from "../cluster/fixture";
+
+const security = { internalPorts: "closed" } as const;
+const CLOSED = spec({ security });
+
+/** A peer with a fake nft and a fake clock. test/lab/firewall.test.ts uses the real nft. */
+function peer(...specs: ClusterSpec[]) {
+  const host = { table: "", loads: 0, failure: "", specs, alerts: [] as Alert[], warnings: [] as string[] };
+  const nft = async (script: string): Promise<string> => {
+    if (host.failure) throw new Error(host.failure);
+    if (script.startsWith("list") && host.table === "") throw new Error("No such file or directory");
+    if (script.startsWith("list")) return host.table;
+    host.table = script.startsWith("delete") ? "" : script;
+    host.loads++;
+    return "";
+  };
+  let now = 0;
+  const firewall = new HostFirewall("peer-1", nft);
+  const watch = new FirewallWatch({
+    self: "peer-1",
+    firewall,
+    specs: () => host.specs,
+    alerts: { raise: (alert) => host.alerts.push(alert) },
+    log: { warn: (text: string) => void host.warnings.push(text) } as never,
+    now: () => now,
+  });
+  const after = (ms: number): Promise<void> => ((now += ms), watch.tick());
+  return { host, firewall, after };
+}
+
+test("loads the rules once, and again after somebody has flushed or edited them", async () => {
+  const { host, after } = peer(CLOSED);
+  await after(0);
+  const { table } = host;
+  await after(5_000);
+  expect([host.loads, host.warnings]).toEqual([1, []]);
+  for (const tampered of ["", "accept"]) {
+    host.table = tampered;
+    await after(5_000);
+    expect(host.table).toBe(table);
+  }
+  expect(host.warnings).toHaveLength(2);
+});
+
+test("covers the peers and ports of both specs as soon as a change begins, and only the new ones after it", async () => {
+  const { host, firewall, after } = peer(CLOSED);
+  const moved = CLOSED.peers.map((p, i) => (i === 2 ? { ...p, address: "198.18.0.99" } : p));
+  const next = { ...CLOSED, peers: moved, ports: { ...CLOSED.ports, minio: 9900 } };
+  await after(0);
+  const covered = firewall.untilEnforced(next, new AbortController().signal);
+  host.specs = [CLOSED, next];
+  await after(1);
+  await covered;
+  for (const part of ["198.18.0.13", "198.18.0.99", "9000", "9900"]) expect(host.table).toContain(part);
+  host.specs = [next];
+  await after(1);
+  expect(host.table).not.toMatch(/198.18.0.13|9000/);
+});
+
+test("reports rules that can't be loaded, with an alert after 15 s, and their recovery", async () => {
+  const { host, firewall, after } = peer(CLOSED);
+  host.failure = "Operation not supported";
+  await after(0);
+  expect([firewall.problem, host.alerts]).toEqual([host.failure, []]);
+  await after(15_000);
+  host.failure = "";
+  await after(5_000);
+  expect(host.alerts.map(({ name }) => name)).toEqual(["FIREWALL_DOWN_ALERT", "FIREWALL_UP_ALERT"]);
+  expect(firewall.problem).toBeUndefined();
+});
+
+test("opting out removes the table, and works on a host without nftables", async () => {
+  const open = spec({ security: { internalPorts: "open" } });
+  const [loaded, unable] = [peer(open), peer(open)];
+  loaded.host.table = "of the daemon before its restart";
+  unable.host.failure = "Operation not supported";
+  await Promise.all([loaded.after(0), unable.after(0)]);
+  expect([loaded.host.table, unable.firewall.problem]).toEqual(["", undefined]);
+});
+
+test("leaves the table alone that the host has loaded for a cluster of 0.2.0", async () => {
+  const { host, after } = peer(
+    spec({ peers: peers(3), security: { firewall: { clients: ["10.0.0.0/8"] } } }),
+  );
+  host.table = "the host's";
+  await after(0);
+  expect(host.table).toBe("the host's");
+});
+
+describe("host names", () => {
+  let code: string | undefined;
+  const addresses = (): PeerAddresses =>
+    new PeerAddresses(async () => {
+      if (code) throw Object.assign(new Error(code), { code });
+      return ["10.0.0.1", "fd00::1"];
+    });
+
+  test.each(["EAI_AGAIN", "ENOTFOUND"])("keep their last addresses on %s", async (failure) => {
+    const known = addresses();
+    code = undefined;
+    await known.of(["a"]);
+    code = failure;
+    expect(await known.of(["a", "10.0.0.2"])).toEqual(["10.0.0.1", "10.0.0.2", "fd00::1"]);
+  });
+
+  test("that were never resolved fail while DNS is down, and are left out if they don't exist", async () => {
+    code = "EAI_AGAIN";
+    await expect(addresses().of(["a"])).rejects.toThrow("cannot resolve a: EAI_AGAIN");
+    code = "ENOTFOUND";
+    expect(await addresses().of(["a", "10.0.0.2"])).toEqual(["10.0.0.2"]);
+  });
+});
