@@ -1,4 +1,5 @@
 import { targetText } from "../cluster/backups";
+import { hasFirewall } from "../cluster/firewall";
 import { pulsarHost } from "../cluster/queue";
 import type { ClusterSpec, PoolSpec, Problem } from "../cluster/spec";
 import { virtualAddress } from "../cluster/virtual-ip";
@@ -20,6 +21,7 @@ export function warnings(t: Transition, steps: readonly ChangeStep[]): Problem[]
     ...versionWarnings(t),
     ...addressWarnings(from, to),
     ...backupWarnings(from, to),
+    ...firewallWarnings(from, to),
     ...lostPulsarWarnings(from, to, steps),
     ...passwordWarnings(steps),
     ...poolWarnings(from, to, unfinished),
@@ -65,6 +67,11 @@ function backupWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
     ...(before === after ? [] : [warning("backups.target", moved)]),
     ...(isUnreadable ? [warning("backups.encryption", unreadable)] : []),
   ];
+}
+
+function firewallWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
+  const message = "the firewall is removed: anybody who can reach a peer can then read and delete all data";
+  return hasFirewall(from) && !hasFirewall(to) ? [warning("security.internalPorts", message)] : [];
 }
 
 /** Shown even if the user asks for it, because it cannot be undone. */

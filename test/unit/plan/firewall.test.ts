@@ -5,7 +5,7 @@ import type { ClusterSpecInput } from "../../../lib/cluster/spec";
 import { openPortsWarnings } from "../../../lib/plan/firewall";
 import { formSteps } from "../../../lib/plan/form";
 import { spec } from "../cluster/fixture";
-import { change, titles, work } from "./change-support";
+import { change, titles, warned, work } from "./change-support";
 
 type Security = ClusterSpecInput["security"];
 
@@ -55,6 +55,12 @@ test.each<[Security, Security, RegExp]>([
   const planned = change({ security: before }, { security: after });
   expect(titles(planned)[1]).toMatch(title);
   expect(work(planned).filter((step) => !step.startsWith("write"))).toEqual([`firewall on ${ALL}`]);
+});
+
+test("warns if the firewall is removed", () => {
+  expect(warned(change({ security: CLOSED }, { security: OPEN }))).toEqual([
+    expect.stringContaining("the firewall is removed"),
+  ]);
 });
 
 test("opting out of a firewall that never was loaded is only recorded", () => {

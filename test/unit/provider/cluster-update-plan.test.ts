@@ -22,7 +22,7 @@ async function formed(change: object = {}): Promise<Fields> {
 async function update(change: object, o: { before?: object; inForce?: object } = {}) {
   const prior = await formed(o.before);
   const config = { ...CONFIG, ...o.before, ...change } as unknown as Fields;
-  const kept = { inForce: o.inForce ?? { generation: 1, spec: await compiled(o.before) } };
+  const kept = o.inForce ? { inForce: o.inForce } : {};
   return { prior, ...(await planResource(cluster, { prior, config, private: kept })) };
 }
 
@@ -262,7 +262,10 @@ describe("a change that is known only at apply", () => {
 describe("a state of an earlier release", () => {
   const planned = async (before: object, change: object = {}) => {
     const config = { ...CONFIG, ...before, ...change } as unknown as Fields;
-    const prior = await formed(before);
+    const prior = {
+      ...(await formed(before)),
+      links: ["our ports: open to everybody who can reach the peers"],
+    };
     return { prior, ...(await planResource(cluster, { prior, config, private: {} })) };
   };
 

@@ -1,12 +1,13 @@
 import type { SpecReply } from "../../../api/wire";
 import { compileSpec } from "../../../cluster/compile";
-import { predatesFirewall } from "../../../cluster/firewall";
+import { predatesFirewall, withFirewallDefault } from "../../../cluster/firewall";
 import { isSamePlace } from "../../../cluster/host";
 import { withDaemonOf } from "../../../cluster/same";
 import type { ClusterSpec, PeerSpec, Problem } from "../../../cluster/spec";
 import type { Change } from "../../../plan/change";
 import type { Drift } from "../../../plan/drift";
 import { crowdedRefusals, type Loaded } from "../../../plan/crowded";
+import { showsNoFirewall } from "../../../plan/firewall";
 import { planRoute } from "../../../plan/route";
 import { UNKNOWN, type Diagnostic, type DraftModel } from "../../framework";
 import type { ClusterAttributes, ClusterModel } from "./schema";
@@ -35,10 +36,10 @@ export function lastHeard(kept: Private): InForce | undefined {
   return kept.inForce as InForce | undefined;
 }
 
-/** Whether an existing cluster predates the firewall. Since 0.3.0, creating or importing a cluster always stores its spec. */
-export function predates(kept: Private): boolean {
-  const known = lastHeard(kept);
-  return !known || predatesFirewall(known.spec);
+/** Whether an existing cluster predates the firewall. */
+export function predates(kept: Private, prior: ClusterModel): boolean {
+  const start = startOf(kept, prior);
+  return start !== undefined && predatesFirewall(start.spec);
 }
 
 /** The spec that a change starts from: what the peers reported last, otherwise what the state describes. */
@@ -48,7 +49,8 @@ export function startOf(
 ): Pick<InForce, "spec" | "unfinished"> | undefined {
   const known = lastHeard(kept);
   if (known) return known;
-  const { spec } = compileSpec(specInput(prior));
+  const input = specInput(prior);
+  const { spec } = compileSpec(showsNoFirewall(prior.links ?? []) ? input : withFirewallDefault(input));
   return spec && { spec };
 }
 

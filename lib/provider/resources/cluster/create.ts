@@ -5,7 +5,6 @@ import { differences } from "../../../plan/change";
 import { failure, type CreateContext } from "../../framework";
 import { log } from "../../log";
 import { soonest, withSessions, type PeerSession } from "../peer-session";
-import { remember } from "./changes";
 import { contextOf, described, knownOf, seen } from "./described";
 import { compiled, refuse } from "./desired";
 import { checkHosts, form, sessionsFor, settledStatus } from "./peers";
@@ -27,7 +26,6 @@ export async function createCluster(c: CreateContext<ClusterAttributes>): Promis
     const status = await untilRecorded(sessions, { isNew: spec === wanted, diagnostics: c.diagnostics }, () =>
       formed(c, sessions, spec),
     );
-    remember(c.private, { generation: status.cluster?.generation ?? 1, spec });
     return {
       id: planned.cluster_id,
       // As planned. The next refresh reads the current state.

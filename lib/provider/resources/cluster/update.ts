@@ -59,7 +59,7 @@ async function changed(c: UpdateContext<ClusterAttributes>): Promise<Partial<Clu
 function wantedSpec({ planned, prior, private: kept }: UpdateContext<ClusterAttributes>): ClusterSpec {
   if (mustCheckOutsideSecrets(planned, prior)) refuse(secretProblems(planned, specInput(planned)));
   const marks = secretMarks(planned, prior, lastHeard(kept)?.spec);
-  return compiled(planned, marks as Exclude<typeof marks, typeof UNKNOWN>, predates(kept));
+  return compiled(planned, marks as Exclude<typeof marks, typeof UNKNOWN>, predates(kept, prior));
 }
 
 /** Makes the planned change. The sessions use the new token. */
