@@ -262,7 +262,7 @@ describe("a change that is known only at apply", () => {
 describe("a state of an earlier release", () => {
   const planned = async (before: object, change: object = {}) => {
     const config = { ...CONFIG, ...before, ...change } as unknown as Fields;
-    const prior = {
+    const prior: Fields = {
       ...(await formed(before)),
       links: ["our ports: open to everybody who can reach the peers"],
     };
