@@ -1,6 +1,7 @@
 /** The daemons' firewall, as seen from this machine, which is not a peer. */
 import type { Lab } from "../../lab";
 import { connectTcp } from "../../lib/api/peers";
+import { ruleset } from "../../lib/daemon/silence/barrier";
 import { expectDoneAsShown, startedAt } from "../support/changes";
 import type { Deployment } from "../support/deployment";
 import { eventually } from "../support/eventually";
@@ -11,7 +12,6 @@ jest.setTimeout(20 * 60_000);
 
 const [SSH, DAEMON, CLIENTS] = [22, 19500, 19537];
 const PUBLIC = [SSH, DAEMON, CLIENTS];
-/** Runs a command in the daemon's container: the VMs have no nft. */
 const AS_DAEMON = "docker exec milvus-onprem";
 
 let lab: Lab;
@@ -49,7 +49,7 @@ test("status and an alert report rules that can't be loaded, and the daemon rest
   await onPeer(
     lab,
     3,
-    `${AS_DAEMON} sh -c 'mv /usr/sbin/nft /usr/sbin/nft.off && nft.off delete table inet milvus_onprem'`,
+    `${AS_DAEMON} mv /usr/sbin/nft /usr/sbin/nft.off && nft delete table inet milvus_onprem`,
   );
   try {
     expect(await openPorts(3)).toContain(21123);
@@ -74,12 +74,22 @@ test("status and an alert report rules that can't be loaded, and the daemon rest
   await untilHealthy(lab, lab.vm(1));
 });
 
-test("the daemon restores flushed rules, also beside a named set such as fail2ban's", async () => {
+test("the daemon restores flushed rules, also beside a named set of Debian 13's nft, such as fail2ban's", async () => {
   const banned =
     "add table inet f2b-table; add set inet f2b-table banned { type ipv4_addr; elements = { 198.18.255.1 } }";
-  await onPeer(lab, 3, `${AS_DAEMON} nft '${banned}; flush table inet milvus_onprem'`);
+  await onPeer(lab, 3, `nft '${banned}; flush table inet milvus_onprem'`);
   await untilClosed(3);
-  await onPeer(lab, 3, `${AS_DAEMON} nft delete table inet f2b-table`);
+  await onPeer(lab, 3, "nft delete table inet f2b-table");
+});
+
+test("Debian 12's nft can list the sets that a daemon loads to block a dead peer", async () => {
+  const rules = ruleset({ ours: [9000], etcd: 2379 }, { peers: ["198.18.255.1"] });
+  const { code, stdout } = await lab.exec(
+    lab.vm(1),
+    `docker exec -i milvus-onprem nft -f - && nft list ruleset`,
+    { input: rules },
+  );
+  expect([code, stdout]).toEqual([0, expect.stringContaining("set peers4")]);
 });
 
 test("security.firewall and metricsNetworks are enforced by a planned step that restarts nothing", async () => {
