@@ -8,7 +8,8 @@ jest.setTimeout(180_000);
 
 const PLANS = join(__dirname, "../unit/cli/review/plans");
 const earlier = { version: "v2.3.4" };
-const specOf = (version: string) => compileSpec(input({ version })).spec;
+const specOf = (version: string) =>
+  compileSpec(input({ version, security: { internalPorts: "closed" } })).spec;
 
 /** A resource of another provider, with values that are known only after its creation. */
 const machine = 'resource "terraform_data" "machine" { input = "198.18.0.12" }';

@@ -38,8 +38,9 @@ export function lastHeard(kept: Private): InForce | undefined {
 
 /** Whether an existing cluster predates the firewall. */
 export function predates(kept: Private, prior: ClusterModel): boolean {
-  const start = startOf(kept, prior);
-  return start !== undefined && predatesFirewall(start.spec);
+  const known = lastHeard(kept);
+  if (known) return predatesFirewall(known.spec);
+  return showsNoFirewall(prior.links ?? []) && !prior.security?.internal_ports;
 }
 
 /** The spec that a change starts from: what the peers reported last, otherwise what the state describes. */
@@ -50,7 +51,7 @@ export function startOf(
   const known = lastHeard(kept);
   if (known) return known;
   const input = specInput(prior);
-  const { spec } = compileSpec(showsNoFirewall(prior.links ?? []) ? input : withFirewallDefault(input));
+  const { spec } = compileSpec(predates(kept, prior) ? input : withFirewallDefault(input));
   return spec && { spec };
 }
 
