@@ -1,9 +1,8 @@
 import { PROXY_SCRIPT, proxyInput, type ProxyOptions, withoutSecrets } from "./docker-proxy";
 import { HostError } from "./errors";
 import type { CheckOptions, Machine } from "./machine";
-import { isAtLeast, missing, notInstallable, PODMAN, tooOld } from "./preflight/assess-docker";
+import { isRecentEnough, missing, notInstallable, PODMAN, tooOld } from "./preflight/assess-docker";
 import type { HostFacts } from "./preflight/facts";
-import { MIN_DOCKER } from "./preflight/requirements";
 
 export interface DockerOptions {
   /** Install Docker if it is missing: docker-ce if the VM's repositories have it, otherwise the distribution's package. */
@@ -29,7 +28,7 @@ const NO_PACKAGE = 12;
 export async function ensureDocker(host: Machine, o: DockerOptions): Promise<string> {
   const known = o.facts?.docker;
   const version = known?.state === "running" && known.version ? known.version : await start(host, o);
-  if (isAtLeast(version, MIN_DOCKER)) return version;
+  if (isRecentEnough(version)) return version;
   throw dockerError(host, tooOld(version));
 }
 

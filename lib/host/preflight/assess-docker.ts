@@ -10,7 +10,7 @@ export function assessDocker({ docker, os }: HostFacts, r: Requirements): Findin
   if (docker.state === "missing")
     return r.installDocker ? [] : [error("docker-missing", ...missing(os.id, docker.podman))];
   if (docker.state === "stopped") return [];
-  if (docker.version !== undefined && !isAtLeast(docker.version, MIN_DOCKER)) {
+  if (docker.version !== undefined && !isRecentEnough(docker.version)) {
     return [error("docker-old", ...tooOld(docker.version))];
   }
   return [...security(docker.securityOptions ?? ""), ...storage(docker.storageDriver), ...restarts(docker)];
@@ -65,11 +65,11 @@ export function tooOld(version: string): Words {
   return ["Docker is too old", why, "Upgrade Docker Engine"];
 }
 
-/** Compares the first two numbers of a version. */
-export function isAtLeast(version: string, least: string): boolean {
-  const [major = 0, minor = 0] = version.split(".").map((part) => parseInt(part, 10));
-  const [leastMajor = 0, leastMinor = 0] = least.split(".").map(Number);
-  return major > leastMajor || (major === leastMajor && minor >= leastMinor);
+/** Debian 11's 20.10.5 stays accepted, as in earlier releases: Debian patches its packages without changing their version. */
+export function isRecentEnough(version: string): boolean {
+  return (
+    version.startsWith("20.10.5+dfsg") || version.localeCompare(MIN_DOCKER, "en", { numeric: true }) >= 0
+  );
 }
 
 function security(options: string): Finding[] {

@@ -39,8 +39,8 @@ export const ADVISED_DISK_MB = 50 * GIB;
 /** Official images of one release, unpacked. */
 export const MIN_DOCKER_DISK_MB = 3 * GIB;
 
-/** First engine that knows cgroup v2, which today's distributions boot with; Debian 11 and later have it. Milvus itself asks for 19.03. */
-export const MIN_DOCKER = "20.10";
+/** Older engines' seccomp profile denies clone3, so programs with glibc 2.34 or later can't start threads (moby/moby#42680). */
+export const MIN_DOCKER = "20.10.10";
 
 /** TLS certificates and S3 signatures tolerate a few minutes, but timestamps of Pulsar and Milvus follow the clock. So this is stricter. */
 export const MAX_CLOCK_OFFSET_MS = 30_000;

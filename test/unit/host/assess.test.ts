@@ -132,7 +132,7 @@ const cases: Case[] = [
     docker({ version: "19.03.15" }),
     "error",
     "docker-old",
-    /the engine is 19.03.15, at least 20.10 is needed/,
+    /the engine is 19.03.15, at least 20.10.10 is needed/,
   ],
   [
     "rootless Docker",

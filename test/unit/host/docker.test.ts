@@ -312,7 +312,8 @@ test.each([
     `case $1 in version) echo "5.2.2 Podman Engine Conmon OCI Runtime (crun)" ;; *) echo "Docker version 27.3.1" ;; esac`,
     /Podman is not supported.*disable podman.socket if it listens at/,
   ],
-  ["an old Docker", engine("19.03.15"), /the engine is 19.03.15, at least 20.10 is needed/],
+  ["an old Docker", engine("19.03.15"), /the engine is 19.03.15, at least 20.10.10 is needed/],
+  ["a Docker that denies clone3", engine("20.10.9"), /the engine is 20.10.9, at least 20.10.10 is needed/],
 ])("refuses %s", async (_title, script, message) => {
   local.program("docker", script);
   expect((await failure(ensureDocker(local.host, { install: true }))).message).toMatch(message);
