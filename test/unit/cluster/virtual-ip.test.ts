@@ -8,7 +8,7 @@ const problemOf = (virtualIp: string, o: Parameters<typeof input>[0] = {}): stri
 
 test.each([
   ["198.18.0.10/24", undefined],
-  ["10.1.2.3/31", undefined],
+  ["10.1.2.3/31", expect.stringMatching(/^peer-1 .* is not in the network/)],
   ["198.18.0.10", '"198.18.0.10" is not an address with its prefix length; an example is 10.0.0.10/24'],
   ["vip.example/24", '"vip.example/24" is not an address with its prefix length; an example is 10.0.0.10/24'],
   ["198.18.0.0/24", "198.18.0.0/24 is a network's own address or its broadcast address; use another one"],
@@ -35,4 +35,12 @@ test("clients connect to the virtual IP, or to the first peer if there is none",
 test("inputOf keeps the virtual IP", () => {
   const whole = spec({ virtualIp: "198.18.0.10/24" });
   expect(spec(inputOf(whole))).toEqual(whole);
+});
+
+test("warns of an address in another network than the peers'", () => {
+  expect(problemOf("198.18.1.10/24")).toMatch(
+    /^peer-1 \(198.18.0.11\) is not in the network of 198.18.1.10\/24/,
+  );
+  expect(problemOf("198.18.1.10/23")).toBeUndefined();
+  expect(spec({ virtualIp: "198.18.1.10/24" }).virtualIp).toBeDefined();
 });
