@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildDaemonImage, Lab, publish } from "../../lab";
 import type { LabMilvus } from "../../lab/images/catalogue";
+import { connectTcp } from "../../lib/api/peers";
 import defaults from "../../lib/cluster/families/images.json";
 import { dataCentre, type DataCentre } from "../../tools/data-centre";
 import { ROOT } from "../../tools/exec";
@@ -19,6 +20,7 @@ import { FIRST_RELEASE, hasCommit, release } from "../support/release";
 jest.setTimeout(40 * 60_000); // the first time, the release is installed and built
 
 const NAME = "takeover";
+const QUERY_NODE_PORT = 21123;
 /** Limit for a change that restarts everything. Pulsar alone may take 90 s on a busy machine. */
 const LONGEST_GAP_MS = 150_000;
 
@@ -110,6 +112,7 @@ const EARLIER: Earlier[] = [
     expect(await clients.stop()).toEqual([]);
     const { code, output } = await example.plan();
     expect(output).toContain("No changes.");
+    expect(output).toContain("milvus-onprem internal-ports closed");
     expect(code).toBe(0);
     const { health, peers } = await statusOf(centre.lab, centre.lab.vm(1));
     expect(health).toBe("ok");
@@ -128,6 +131,16 @@ const EARLIER: Earlier[] = [
     expect(health).toBe("ok");
     const log = await onPeer(centre.lab, 1, "docker logs milvus-onprem 2>&1");
     expect(log).not.toContain("RECORD_FORGED_ALERT");
+  });
+
+  test("keeps its internal ports open, until the line from the plan's warning closes them", async () => {
+    const line = 'security: { internalPorts: "closed" }';
+    const connect = async (): Promise<unknown> =>
+      (await connectTcp(centre.lab.vm(3).address, QUERY_NODE_PORT)).destroy();
+    await connect();
+    example.edit("...settings", `...settings, ${line}`);
+    expect((await example.deploy()).output).toContain("Apply complete!");
+    await expect(connect()).rejects.toThrow("ECONNREFUSED");
   });
 
   async function applied(): Promise<void> {
