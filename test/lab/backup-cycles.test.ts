@@ -112,8 +112,8 @@ async function told(word: string): Promise<string[]> {
   return (await Promise.all(PEERS.map((n) => alertsOn(centre.lab, n, word)))).flat();
 }
 
-const onceTold = (word: string): Promise<void> =>
-  eventually(word, 8 * MINUTE_MS, async () => (await told(word)).length > 0);
+const onceTold = (word: string, earlier = 0): Promise<void> =>
+  eventually(word, 8 * MINUTE_MS, async () => (await told(word)).length > earlier);
 
 /** Most memory that the daemon of a peer has used: that of the largest process in its container. */
 async function peakMib(peer: number): Promise<number> {
@@ -199,10 +199,13 @@ rarely("the cluster", () => {
     expect(await deployed({ drillSchedule: "* * * * *" })).not.toContain("must be replaced");
     const { backups } = await daemons.of(vms[0]!).backups.list();
     const fix = await damage(backups[0]!.name);
-    await onceTold("DRILL_ALERT");
-    expect((await told("DRILL_ALERT"))[0]).toContain(backups[0]!.name);
+    // The store's outage may have failed a drill, too, so earlier alerts don't count.
+    const isReported = async (): Promise<boolean> =>
+      (await told("DRILL_ALERT")).some((alert) => alert.includes(backups[0]!.name));
+    await eventually("DRILL_ALERT for the damaged backup", 8 * MINUTE_MS, isReported);
+    const resolved = (await told("DRILL_OK_ALERT")).length;
     await fix();
-    await onceTold("DRILL_OK_ALERT");
+    await onceTold("DRILL_OK_ALERT", resolved);
   });
 
   test("leaves nothing to change for Terraform", async () => {
