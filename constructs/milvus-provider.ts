@@ -1,25 +1,18 @@
-import { join } from "node:path";
 import { TerraformProvider, TerraformStack, type ISynthesisSession } from "cdktf";
 import { addCustomSynthesis } from "cdktf/lib/synthesize/synthesizer";
 import type { Construct, IConstruct } from "constructs";
 import { refuseOtherCdk } from "./private/cdk";
 import { addProviderWhenMissing } from "./private/default-provider";
 import type { RequiredProvider } from "./private/lock-file";
-import {
-  builtProgram,
-  packageVersion,
-  PROVIDER_METADATA,
-  PROVIDER_NAME,
-  PROVIDER_SOURCE,
-} from "./private/package";
+import { PROVIDER_METADATA, PROVIDER_NAME, PROVIDER_SOURCE } from "./private/package";
 import { placeProvider } from "./private/provider-placement";
 
 /**
  * The Terraform provider `milvus` in a stack. Every stack that needs it gets it automatically, and it has no settings.
  *
  * The provider is part of this package. Synthesis copies it to `terraform.d/plugins` in the stack's folder, where Terraform and
- * OpenTofu find it without a registry (Linux and macOS, amd64 and arm64), and writes its hash to `.terraform.lock.hcl`. The machine
- * that runs Terraform needs Node >= 20 on its PATH.
+ * OpenTofu find it without a registry (Linux and macOS, amd64 and arm64), and writes its hash to `.terraform.lock.hcl`. For
+ * `terraform -chdir`, the project's folder gets a copy, which git ignores. The machine that runs Terraform needs Node >= 20 on its PATH.
  *
  * If the CLI configuration (~/.terraformrc or TF_CLI_CONFIG_FILE) has a `provider_installation` block, Terraform no longer looks in
  * `terraform.d/plugins`. Add these lines to that block:
@@ -64,14 +57,7 @@ export class MilvusProvider extends TerraformProvider {
   private place(session: ISynthesisSession): void {
     const stack = TerraformStack.of(this);
     const { workingDirectory } = session.manifest.forStack(stack);
-    const directory = join(session.outdir, workingDirectory);
-    placeProvider(
-      directory,
-      builtProgram("terraform-provider-milvus"),
-      builtProgram("milvus-onprem.gz"),
-      packageVersion,
-      requiredProviders(stack),
-    );
+    placeProvider(session.outdir, workingDirectory, requiredProviders(stack));
   }
 }
 

@@ -7,6 +7,8 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, wr
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { BuildOptions, Metafile } from "esbuild";
+import { zipSync } from "fflate";
+import { ARCHIVED } from "../constructs/private/provider-placement";
 import { PACKED_PROGRAM, PROGRAM } from "../lib/host/own-program";
 import { name, version } from "../package.json";
 import { bundle, PROVIDER } from "./bundle";
@@ -57,6 +59,13 @@ async function library(): Promise<void> {
   copyForCdktn(join(DIST, "constructs"), join(DIST, "cdktn"));
 }
 
+/** Reproducible, because its hash is part of the provider's version. */
+function providerArchive(): Uint8Array {
+  const executableOnUnix = { os: 3, attrs: 0o100755 * 2 ** 16, mtime: new Date(2000, 0, 1) };
+  const files = ARCHIVED.map((file) => [file, readFileSync(join(DIST, file))] as const);
+  return zipSync(Object.fromEntries(files), executableOnUnix);
+}
+
 /** Returns false if dist/ was up to date. */
 export async function build(): Promise<boolean> {
   const from = digest();
@@ -70,6 +79,7 @@ export async function build(): Promise<boolean> {
   ]);
   // For the folder of each provider. It is compressed here, because its hash is in lock files, and compressors differ.
   writeFileSync(join(DIST, PACKED_PROGRAM), gzipSync(readFileSync(join(DIST, PROGRAM)), { level: 9 }));
+  writeFileSync(join(DIST, "terraform-provider-milvus.zip"), providerArchive());
   writeFileSync(join(DIST, "THIRD-PARTY-LICENSES.txt"), licences([provider, cli]));
   writeFileSync(STAMP, from);
   return true;

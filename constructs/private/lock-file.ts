@@ -12,7 +12,8 @@ export interface RequiredProvider {
 export interface OwnLock {
   readonly source: string;
   readonly version: string;
-  /** `h1:` hashes, one for each platform. */
+  readonly constraint: string;
+  /** With fewer than two, `terraform init` warns that the lock file is only for this platform. */
   readonly hashes: readonly string[];
 }
 
@@ -62,9 +63,9 @@ function conflicts(lock: Block, required: RequiredProvider): boolean {
   );
 }
 
-function ownBlock({ source, version, hashes }: OwnLock): string {
+function ownBlock({ source, version, constraint, hashes }: OwnLock): string {
   const lines = [...hashes].sort().map((hash) => `    "${hash}",\n`);
-  return `provider "${source}" {\n  version     = "${version}"\n  constraints = "${version}"\n  hashes = [\n${lines.join("")}  ]\n}\n`;
+  return `provider "${source}" {\n  version     = "${version}"\n  constraints = "${constraint}"\n  hashes = [\n${lines.join("")}  ]\n}\n`;
 }
 
 /** cdktf reads the required constraint as a version, and checks it against the one here. `>= 0` accepts anything. */

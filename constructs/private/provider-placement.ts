@@ -1,45 +1,70 @@
 import { createHash } from "node:crypto";
-import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { lockFile, type RequiredProvider } from "./lock-file";
-import { PROVIDER_SOURCE } from "./package";
+import { builtProgram, packageVersion, PROVIDER_CONSTRAINT, PROVIDER_SOURCE } from "./package";
 
-/** The provider is a script that runs on all of these. Terraform looks for a directory of its own platform. */
+/** The provider is a script that runs on all of these. Terraform looks for a package of its own platform. */
 const PLATFORMS = ["linux_amd64", "linux_arm64", "darwin_amd64", "darwin_arm64"] as const;
 
-/**
- * Copies the provider to where Terraform finds it without a registry, and adds it to the lock file
- * (https://developer.hashicorp.com/terraform/cli/config/config-file#implied-local-mirror-directories).
- */
-export function placeProvider(
-  stackDirectory: string,
-  program: string,
-  daemon: string,
-  version: string,
-  required: readonly RequiredProvider[],
-): void {
-  const content = readFileSync(program);
-  // The provider looks for this file next to itself, and builds the daemon's image from it on the VMs.
-  const packed = { path: basename(daemon), content: readFileSync(daemon) };
-  const hashes = PLATFORMS.map((platform) => {
-    const directory = join(stackDirectory, "terraform.d/plugins", PROVIDER_SOURCE, version, platform);
-    const provider = { path: `terraform-provider-milvus_v${version}`, content };
-    return placePackage(directory, [provider, packed], platform);
-  });
-  const lock = join(stackDirectory, ".terraform.lock.hcl");
-  const existing = existsSync(lock) ? readFileSync(lock, "utf8") : "";
-  writeFileSync(lock, lockFile(existing, { source: PROVIDER_SOURCE, version, hashes }, required));
-}
+/** The content of the provider's archive. The provider builds the daemon's image from the second file. */
+export const ARCHIVED = ["terraform-provider-milvus", "milvus-onprem.gz"] as const;
+
+/** https://developer.hashicorp.com/terraform/cli/config/config-file#implied-local-mirror-directories */
+const MIRROR = join("terraform.d/plugins", PROVIDER_SOURCE);
 
 /**
- * Adds a file with the name of the platform, so that each platform has its own hash. With the same hash for all, `terraform init` would
- * warn that the lock file is only for this platform.
+ * Copies the provider to where Terraform finds it without a registry, and adds it to the lock file.
+ *
+ * Projects share a plugin cache, which has one entry per version. So the version includes a hash of the content. The provider is an archive,
+ * which Terraform unpacks: for a directory, it would link the cache to this project.
  */
-function placePackage(directory: string, programs: readonly HashedFile[], platform: string): string {
-  const marker = { path: "PLATFORM", content: Buffer.from(`${platform}\n`) };
-  for (const { path, content } of programs) writeProgram(join(directory, path), content);
-  writeFileSync(join(directory, marker.path), marker.content);
-  return dirhash([...programs, marker]);
+export function placeProvider(
+  outdir: string,
+  stackPath: string,
+  required: readonly RequiredProvider[],
+): void {
+  const stackDirectory = join(outdir, stackPath);
+  const archive = readFileSync(builtProgram("terraform-provider-milvus.zip"));
+  const archiveHash = createHash("sha256").update(archive).digest("hex");
+  const version = `${packageVersion}+${archiveHash.slice(0, 12)}`;
+  fillMirror(join(stackDirectory, MIRROR), version, archive);
+  if (dirname(resolve(outdir)) === process.cwd()) fillProjectMirror(version, archive);
+
+  const files = ARCHIVED.map((path) => ({ path, content: readFileSync(builtProgram(path)) }));
+  const hashes = [dirhash(files), `zh:${archiveHash}`];
+  const lock = join(stackDirectory, ".terraform.lock.hcl");
+  const existing = existsSync(lock) ? readFileSync(lock, "utf8") : "";
+  const own = { source: PROVIDER_SOURCE, version, constraint: PROVIDER_CONSTRAINT, hashes };
+  writeFileSync(lock, lockFile(existing, own, required));
+}
+
+/** Removes other builds, which `terraform init -upgrade` could choose. */
+function fillMirror(mirror: string, version: string, archive: Buffer): void {
+  const names = PLATFORMS.map((platform) => `terraform-provider-milvus_${version}_${platform}.zip`);
+  for (const name of names) writeProgram(join(mirror, name), archive);
+  for (const name of readdirSync(mirror))
+    if (/\+[0-9a-f]{12}_\w+\.zip$/.test(name) && !names.includes(name)) rmSync(join(mirror, name));
+}
+
+/** With `-chdir`, Terraform looks for the mirror in the directory where it was started. Nothing else needs this copy. */
+function fillProjectMirror(version: string, archive: Buffer): void {
+  try {
+    fillMirror(MIRROR, version, archive);
+    writeFileSync(join(MIRROR, ".gitignore"), "/.gitignore\n/*+*.zip\n");
+  } catch (error) {
+    const isReadOnly = ["EACCES", "EPERM", "EROFS"].includes((error as NodeJS.ErrnoException).code ?? "");
+    if (!isReadOnly) throw error;
+  }
 }
 
 /** Writes an executable file in one step, unless it has the same content already. */

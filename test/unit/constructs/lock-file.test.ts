@@ -9,6 +9,7 @@ import { lockFile, type OwnLock } from "../../../constructs/private/lock-file";
 const own: OwnLock = {
   source: "milvus-onprem.internal/milvus-onprem/milvus",
   version: "0.1.0",
+  constraint: "0.1.0",
   hashes: ["h1:9kuSePdIaSIdqrPZos64LKzw9+DZDi8TYV6bN/xFV7c=", "h1:0"],
 };
 

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,8 +17,9 @@ const PROGRAM = "#!/usr/bin/env node\n";
 writeFileSync(join(mockDist, "terraform-provider-milvus"), PROGRAM);
 writeFileSync(join(mockDist, "milvus-onprem"), PROGRAM);
 writeFileSync(join(mockDist, "milvus-onprem.gz"), "packed");
+writeFileSync(join(mockDist, "terraform-provider-milvus.zip"), "archive");
 
-const PLUGINS = `terraform.d/plugins/milvus-onprem.internal/milvus-onprem/milvus/${version}`;
+const PLUGINS = "terraform.d/plugins/milvus-onprem.internal/milvus-onprem/milvus";
 
 describe("providers of a stack", () => {
   it("are added automatically, and only once", () => {
@@ -26,7 +28,7 @@ describe("providers of a stack", () => {
     expect(terraform).toMatchObject({
       required_version: ">= 1.3.0",
       required_providers: {
-        milvus: { source: "milvus-onprem.internal/milvus-onprem/milvus", version },
+        milvus: { source: "milvus-onprem.internal/milvus-onprem/milvus", version: `~> ${version}` },
         null: { version: "~> 3.0" },
       },
     });
@@ -52,16 +54,12 @@ describe("synthesis", () => {
 
   it("places the provider where Terraform looks for it, for every platform it runs on", () => {
     const folder = stackFolder();
-    expect(readdirSync(join(folder, PLUGINS)).sort()).toEqual([
-      "darwin_amd64",
-      "darwin_arm64",
-      "linux_amd64",
-      "linux_arm64",
-    ]);
-    const file = join(folder, PLUGINS, "linux_arm64", `terraform-provider-milvus_v${version}`);
-    expect(readFileSync(file, "utf8")).toBe(PROGRAM);
-    expect(statSync(file).mode & 0o777).toBe(0o755);
-    expect(readFileSync(join(folder, PLUGINS, "linux_arm64/milvus-onprem.gz"), "utf8")).toBe("packed");
+    const build = createHash("sha256").update("archive").digest("hex").slice(0, 12);
+    const archives = ["darwin_amd64", "darwin_arm64", "linux_amd64", "linux_arm64"].map(
+      (platform) => `terraform-provider-milvus_${version}+${build}_${platform}.zip`,
+    );
+    expect(readdirSync(join(folder, PLUGINS)).sort()).toEqual(archives);
+    for (const name of archives) expect(readFileSync(join(folder, PLUGINS, name), "utf8")).toBe("archive");
   });
 
   it("locks it, and lists hashicorp/null for cdktf", () => {

@@ -40,6 +40,7 @@ describe("the tarball", () => {
       "dist/milvus-onprem.gz",
       "dist/package.json",
       "dist/terraform-provider-milvus",
+      "dist/terraform-provider-milvus.zip",
       "package.json",
     ]);
     const licences = readFileSync(join(folder, OWN, "dist/THIRD-PARTY-LICENSES.txt"), "utf8");
