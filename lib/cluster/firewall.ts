@@ -2,6 +2,9 @@ import type { ClusterSpec, ClusterSpecInput } from "./spec";
 
 type Secured = Pick<ClusterSpec, "security">;
 
+/** The settings in `security` that decide who is admitted. */
+export const FIREWALL_SETTINGS = ["internalPorts", "metricsNetworks", "firewall"] as const;
+
 /** Whether the daemons enforce a firewall. */
 export function hasFirewall({ security }: Secured): boolean {
   return security.internalPorts === "closed";

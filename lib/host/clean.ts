@@ -10,6 +10,7 @@ import {
   stateFile,
 } from "../cluster/paths";
 import { FIREWALL_TABLE, NFTABLES_CONF } from "../render/nftables";
+import { NO_SUCH_TABLE } from "../util/nft";
 import { type Machine, quote } from "./machine";
 import { DATA_ROOT_MARKER, PLACES_FILE, refuseSystemDirectory } from "./places";
 import { FORBID_REBOOT } from "./reboot";
@@ -23,6 +24,7 @@ interface CleanOptions {
 }
 
 const CLEAN_MS = 10 * 60_000;
+const NFT_IMAGE_FILE = `${CONFIG_DIR}/nft-image`;
 
 /**
  * Removes everything of ours from a VM, in one round trip: containers (first those that restart others), the firewall, the configuration with its secrets,
@@ -78,14 +80,18 @@ if [ "$delete" = yes ] && [ -d "$data" ] && [ ! -e "$data/${DATA_ROOT_MARKER}" ]
   exit 1
 fi
 if command -v docker >/dev/null 2>&1; then
-  image=
-  [ ! -e ${RENDER_DIR}/${NFTABLES_CONF} ] || image=$(docker inspect --type container --format '{{.Image}}' ${DAEMON_CONTAINER} 2>/dev/null)
+  # The file keeps the image for the next attempt, when the container is gone.
+  if [ -e ${RENDER_DIR}/${NFTABLES_CONF} ] && image=$(docker inspect --type container --format '{{.Image}}' ${DAEMON_CONTAINER} 2>/dev/null); then
+    echo "$image" > ${NFT_IMAGE_FILE} || exit
+  fi
   for filter in name=^/?${KEEPER_CONTAINER}$ name=^/?${DAEMON_CONTAINER}$ label=com.docker.compose.project=${COMPOSE_PROJECT}; do
     ids=$(docker ps --all --quiet --filter "$filter") || exit
     [ -z "$ids" ] || docker rm --force --volumes $ids >/dev/null || exit
   done
-  # The host may have no nft. The table may be gone already.
-  [ -z "$image" ] || docker run --rm --network host --cap-add NET_ADMIN --security-opt label=disable --entrypoint nft "$image" delete table ${FIREWALL_TABLE} 2>/dev/null
+  # The host may have no nft, so this uses the daemon's.
+  if [ -e ${NFT_IMAGE_FILE} ] && ! said=$(docker run --rm --network host --cap-add NET_ADMIN --security-opt label=disable --entrypoint nft "$(cat ${NFT_IMAGE_FILE})" delete table ${FIREWALL_TABLE} 2>&1); then
+    echo "$said" | grep -Eq ${quote(NO_SUCH_TABLE)} || { echo "cannot remove the firewall: $said. To do it manually: nft delete table ${FIREWALL_TABLE}; rm ${NFT_IMAGE_FILE}" >&2; exit 1; }
+  fi
 fi
 if [ "$delete" = yes ] && [ -e ${PLACES_FILE} ]; then
   while read -r kind path; do

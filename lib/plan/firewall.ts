@@ -1,5 +1,5 @@
 import { canonicalJson } from "../cluster/canonical";
-import { hasFirewall, predatesFirewall } from "../cluster/firewall";
+import { FIREWALL_SETTINGS, hasFirewall, predatesFirewall } from "../cluster/firewall";
 import type { ClusterSpec, Problem } from "../cluster/spec";
 import { presentPeers } from "./queue";
 import { stepOf, UNNOTICED, type ChangeStep } from "./step";
@@ -7,7 +7,6 @@ import { everyone } from "./text";
 import { goesBack } from "./transition";
 import type { Ends } from "./turnover";
 
-const SETTINGS = ["internalPorts", "metricsNetworks", "firewall"] as const;
 const LINK = "our ports: ";
 const CLOSED = "internal ports for peers only";
 const OPEN = "open to everybody who can reach the peers";
@@ -15,7 +14,7 @@ const OPEN = "open to everybody who can reach the peers";
 /** A rollback has no such step, because it must also work on a host that can't load the rules: the daemons follow its commit. */
 export function firewallStep(ends: Ends): ChangeStep | undefined {
   const { from, to } = ends;
-  const why = SETTINGS.flatMap((name) => {
+  const why = FIREWALL_SETTINGS.flatMap((name) => {
     const [before, after] = [from, to].map(({ security }) => canonicalJson(security[name] ?? "not set"));
     return before === after ? [] : [`security.${name}: ${before} → ${after}`];
   });

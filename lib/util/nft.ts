@@ -2,6 +2,10 @@ import { spawn } from "node:child_process";
 
 const NFT_MS = 3_000;
 
+/** Regular expression for the errors that prove a table absent: it doesn't exist, or nftables can't be used at all. A timeout proves nothing. */
+export const NO_SUCH_TABLE =
+  "No such file or directory|not supported|not permitted|ENOENT|executable file not found";
+
 /** Runs a script of nftables commands on this host: all of them, or none if one fails. Returns what they list, without counters' values. */
 export function nft(script: string): Promise<string> {
   const child = spawn("nft", ["--stateless", "--file", "-"], { timeout: NFT_MS });

@@ -252,7 +252,7 @@ describe("the end", () => {
     expect((await statusOf(centre.lab, centre.lab.vm(1))).health).toBe("ok");
   });
 
-  test("destroying the cluster removes all containers, and keeps the data", async () => {
+  test("destroying the cluster removes all containers and the firewall, and keeps the data", async () => {
     await deployment.synth({ cluster: { deletionProtection: false } });
     expect((await deployment.apply()).code).toBe(0);
     const { code, output } = await deployment.destroy();
@@ -263,6 +263,7 @@ describe("the end", () => {
         await onPeer(centre.lab, n, "docker ps -aq | wc -l; ls /etc/milvus-onprem 2>/dev/null | wc -l"),
       ).toBe("0\n0");
       expect(await onPeer(centre.lab, n, "ls /var/lib/milvus-onprem")).toMatch(/etcd[\s\S]*minio/);
+      expect(await onPeer(centre.lab, n, "nft list tables")).not.toMatch(/^table inet milvus_onprem$/m);
     }
   });
 });

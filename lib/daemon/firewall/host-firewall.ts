@@ -1,8 +1,9 @@
-import { hasFirewall, predatesFirewall } from "../../cluster/firewall";
+import { canonicalJson } from "../../cluster/canonical";
+import { FIREWALL_SETTINGS, hasFirewall, predatesFirewall } from "../../cluster/firewall";
 import { sameSpec } from "../../cluster/same";
 import type { ClusterSpec } from "../../cluster/spec";
 import { FIREWALL_TABLE, firewallRules } from "../../render/nftables";
-import { nft } from "../../util/nft";
+import { nft, NO_SUCH_TABLE } from "../../util/nft";
 import { messageOf, until } from "../../util/wait";
 import { PeerAddresses } from "./peer-addresses";
 
@@ -16,8 +17,9 @@ export class HostFirewall {
   /** Why the rules that the last `enforce` wanted are not loaded. */
   problem: string | undefined;
   private specs: readonly ClusterSpec[] = [];
-  /** The rules that were loaded last, and how nft listed the table then. Both are empty once it is removed. */
+  /** The rules that were loaded last, and how nft listed the table then. */
   private loaded: { readonly rules: string; readonly listing: string } | undefined;
+  private isRemoved = false;
 
   constructor(
     private readonly self: string,
@@ -30,7 +32,7 @@ export class HostFirewall {
     let isRestored = false;
     try {
       if (hasFirewall(specs.at(-1)!)) isRestored = await this.load(specs);
-      else if (this.loaded?.rules !== "" && !isLoadedByHost(specs.at(-1)!)) await this.remove();
+      else if (!this.isRemoved && !isLoadedByHost(specs.at(-1)!)) await this.remove();
       this.problem = undefined;
     } catch (error) {
       this.problem = messageOf(error);
@@ -39,10 +41,12 @@ export class HostFirewall {
     return isRestored;
   }
 
-  /** Waits until `enforce` has succeeded for specs that include this one. */
+  /** Waits until `enforce` has succeeded for specs that include this one, and admit whom it admits. */
   async untilEnforced(spec: ClusterSpec, signal: AbortSignal): Promise<void> {
     const missing = async (): Promise<string | undefined> => {
-      if (!this.specs.some((one) => sameSpec(one, spec))) return "the daemon has not seen the change in etcd";
+      const isCovered = this.specs.some((one) => sameSpec(one, spec));
+      if (!isCovered || settingsOf(this.specs.at(-1)!) !== settingsOf(spec))
+        return "the daemon has not seen the change in etcd";
       const advice = `fix that, or roll back and set security.internalPorts to "open" to use your own firewall`;
       return this.problem && `${this.problem}; ${advice}`;
     };
@@ -51,8 +55,11 @@ export class HostFirewall {
 
   /** Also succeeds on a host without nftables. */
   async remove(): Promise<void> {
-    if ((await this.listing().catch(() => "")) !== "") await this.run(`delete table ${FIREWALL_TABLE}\n`);
-    this.loaded = { rules: "", listing: "" };
+    await this.run(`delete table ${FIREWALL_TABLE}\n`).catch((error: unknown) => {
+      if (!new RegExp(NO_SUCH_TABLE).test(messageOf(error))) throw error;
+    });
+    this.loaded = undefined;
+    this.isRemoved = true;
     this.specs = [];
   }
 
@@ -61,6 +68,7 @@ export class HostFirewall {
     const rules = firewallRules(specs, this.self, peers);
     const isCurrent = this.loaded?.rules === rules;
     if (isCurrent && this.loaded!.listing === (await this.listing().catch(() => ""))) return false;
+    this.isRemoved = false;
     await this.run(rules);
     this.loaded = { rules, listing: await this.listing() };
     return isCurrent;
@@ -70,6 +78,9 @@ export class HostFirewall {
     return this.run(`list table ${FIREWALL_TABLE}\n`);
   }
 }
+
+const settingsOf = ({ security }: ClusterSpec): string =>
+  canonicalJson(FIREWALL_SETTINGS.map((name) => security[name] ?? null));
 
 /** Before 0.3.0, users loaded the rules of `security.firewall` themselves, into the same table. */
 function isLoadedByHost(spec: ClusterSpec): boolean {

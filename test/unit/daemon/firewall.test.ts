@@ -13,7 +13,7 @@ function peer(...specs: ClusterSpec[]) {
   const host = { table: "", loads: 0, failure: "", specs, alerts: [] as Alert[], warnings: [] as string[] };
   const nft = async (script: string): Promise<string> => {
     if (host.failure) throw new Error(host.failure);
-    if (script.startsWith("list") && host.table === "") throw new Error("No such file or directory");
+    if (/^(list|delete)/.test(script) && host.table === "") throw new Error("No such file or directory");
     if (script.startsWith("list")) return host.table;
     host.table = script.startsWith("delete") ? "" : script;
     host.loads++;
@@ -81,6 +81,24 @@ test("opting out removes the table, and works on a host without nftables", async
   unable.host.failure = "Operation not supported";
   await Promise.all([loaded.after(0), unable.after(0)]);
   expect([loaded.host.table, unable.firewall.problem]).toEqual(["", undefined]);
+});
+
+test("a removal that times out is reported, and retried", async () => {
+  const { host, firewall, after } = peer(spec({ security: { internalPorts: "open" } }));
+  host.table = "of the daemon before its restart";
+  host.failure = "nft failed (not finished after 3000 ms): ";
+  await after(0);
+  expect(firewall.problem).toBe(host.failure);
+  await expect(firewall.remove()).rejects.toThrow(host.failure);
+  host.failure = "";
+  await after(5_000);
+  expect([host.table, firewall.problem]).toEqual(["", undefined]);
+});
+
+test("a spec isn't enforced while a later one opts out", async () => {
+  const { firewall, after } = peer(CLOSED, spec({ security: { internalPorts: "open" } }));
+  await after(0);
+  await expect(firewall.untilEnforced(CLOSED, AbortSignal.timeout(200))).rejects.toThrow();
 });
 
 test("leaves the table alone that the host has loaded for a cluster of 0.2.0", async () => {
