@@ -32,6 +32,8 @@ ENTRYPOINT ["/usr/bin/tini", "--", "node", "/usr/local/bin/milvus-onprem"]
 /** Label of the image, and so of the daemon's container: see buildOf. */
 const BUILD_LABEL = "milvus-onprem.build";
 
+let ownBuild: string | undefined;
+
 interface OwnImageOptions {
   readonly reference: string;
   /** URL of the proxy through which the VM gets Debian's packages. @default - the proxy of the Docker engine */
@@ -80,9 +82,10 @@ export async function hasOtherBuild(
 ): Promise<boolean> {
   if (!isOwnImage(reference)) return false;
   const format = `build={{index .Config.Labels "${BUILD_LABEL}"}}`;
-  const script = `timeout 15 docker inspect --type ${type} --format ${quote(format)} ${quote(name)} 2>/dev/null || :`;
+  const script = `timeout 15 docker inspect --type ${type} --format ${quote(format)} ${quote(name)} 2>/dev/null
+[ $? != 124 ] || { echo "Docker has not responded within 15 s" >&2; exit 1; }`;
   const found = (await host.check(script, { what: `inspect ${type} ${name}` })).stdout.trim();
-  return found !== "" && found !== `build=${buildOf(ownProgram())}`;
+  return found !== "" && found !== `build=${(ownBuild ??= buildOf(ownProgram()))}`;
 }
 
 async function build(
