@@ -3,6 +3,7 @@ import * as net from "node:net";
 import type { Duplex } from "node:stream";
 import type { AnyAuthMethod, Client, ConnectConfig } from "ssh2";
 import { messageOf } from "../util/wait";
+import { enableCertificates } from "./certificate-auth";
 import type { Credential } from "./credentials";
 import { HostError } from "./errors";
 import { DEFAULT_SSH_PORT, type LoginOptions } from "./options";
@@ -111,6 +112,7 @@ function ready(client: Client, config: ConnectConfig, signal: AbortSignal | unde
     });
     if (signal?.aborted) return onAbort();
     client.connect(config);
+    enableCertificates(client);
     client.setNoDelay(true); // requests are many small packets, which would otherwise wait 40 ms for an acknowledgement
   });
 }

@@ -1,8 +1,10 @@
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { AnyAuthMethod, ParsedKey } from "ssh2";
 import { readText } from "../util/user-text";
 import { messageOf } from "../util/wait";
+import { agentWithCertificates, certificateIn, describeCertificate, withCertificate } from "./certificate";
 import { HostError } from "./errors";
 import { privateKeyIn } from "./key-formats";
 import { loginName, type LoginOptions } from "./options";
@@ -15,7 +17,7 @@ export interface Credential {
 
 /** Every way to log in that the options give, in the order they are tried. Throws a HostError for a bad key, before any connection. */
 export async function credentialsOf(o: LoginOptions): Promise<Credential[]> {
-  const found = [...(await keyCredential(o)), ...agentCredential(o), ...passwordCredentials(o)];
+  const found = [...(await keyCredential(o)), ...(await agentCredential(o)), ...passwordCredentials(o)];
   if (found.length > 0) return found;
   throw new HostError("options", loginName(o), {
     what: "cannot log in",
@@ -29,13 +31,28 @@ async function keyCredential(o: LoginOptions): Promise<Credential[]> {
   const content = o.privateKey || (await readKeyFile(o, o.privateKeyFile!));
   const origin = o.privateKey ? "given as text" : `${o.privateKeyFile}`;
   const key = await parseKey(o, content, origin);
-  return [{ label: `key ${key.type} ${origin}`, method: { type: "publickey", username: o.user, key } }];
+  const label = `key ${key.type} ${origin}`;
+  const method = { type: "publickey", username: o.user, key } as const;
+  // Like OpenSSH, use the certificate next to the key.
+  const file = `${origin}-cert.pub`;
+  if (o.privateKey || !existsSync(expanded(file))) return [{ label, method }];
+  try {
+    const certificate = certificateIn(await readText(expanded(file)));
+    const certified = { ...method, key: withCertificate(key, certificate) };
+    return [
+      { label, method },
+      { label: `certificate ${file} (${describeCertificate(certificate)})`, method: certified },
+    ];
+  } catch (error) {
+    return [{ label: `${label} (without ${file}: ${messageOf(error)})`, method }];
+  }
 }
 
+const expanded = (file: string): string => (file.startsWith("~/") ? join(homedir(), file.slice(2)) : file);
+
 async function readKeyFile(o: LoginOptions, file: string): Promise<string> {
-  const path = file.startsWith("~/") ? join(homedir(), file.slice(2)) : file;
   try {
-    return await readText(path);
+    return await readText(expanded(file));
   } catch (error) {
     const explanation = {
       what: "cannot read the private key",
@@ -60,11 +77,14 @@ async function parseKey(o: LoginOptions, content: string, origin: string): Promi
   });
 }
 
-function agentCredential(o: LoginOptions): Credential[] {
+async function agentCredential(o: LoginOptions): Promise<Credential[]> {
   const socket = process.env.SSH_AUTH_SOCK;
   const other = o.privateKey ?? o.privateKeyFile ?? o.password;
   if (!(o.agent ?? (other === undefined && Boolean(socket)))) return [];
-  if (socket) return [{ label: "SSH agent", method: { type: "agent", username: o.user, agent: socket } }];
+  if (socket) {
+    const agent = await agentWithCertificates(socket);
+    return [{ label: "SSH agent", method: { type: "agent", username: o.user, agent } }];
+  }
   throw new HostError("options", loginName(o), {
     what: "cannot ask the SSH agent",
     why: "$SSH_AUTH_SOCK is not set",

@@ -19,6 +19,16 @@ export function splitWire(bytes: Buffer, count: number): Buffer[] {
   });
 }
 
+/** What follows the first `count` strings. */
+export function afterWire(bytes: Buffer, count: number): Buffer {
+  return bytes.subarray(wireStrings(...splitWire(bytes, count)).length);
+}
+
+/** All strings. */
+export function allWire(bytes: Buffer): Buffer[] {
+  return bytes.length === 0 ? [] : [...splitWire(bytes, 1), ...allWire(afterWire(bytes, 1))];
+}
+
 /** An unencrypted key file as in OpenSSH's PROTOCOL.key. `fields` are the key's type and its numbers. */
 export function openSshKey(publicBlob: Buffer, fields: readonly (Buffer | string)[]): string {
   const key = Buffer.concat([uint32(0), uint32(0), wireStrings(...fields, "")]);

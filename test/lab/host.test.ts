@@ -2,13 +2,14 @@
  * Prepares a VM, and tests all problems that it can have, with real sshd, sudo, Docker and apt. Two VMs have the same host name and a small
  * data disk. A third VM, in another lab, has no Docker.
  */
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawn } from "node:child_process";
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Lab, publish, type Vm } from "../../lab";
 import { imageOf } from "../../lab/build";
 import { registry as listenerRecipe } from "../../lab/images/catalogue";
+import { run } from "../../lab/run";
 import {
   cleanHost,
   compareHosts,
@@ -28,6 +29,8 @@ import {
   type PreflightOptions,
   type SshOptions,
 } from "../../lib/host";
+import { build } from "../../tools/build";
+import { ROOT } from "../../tools/exec";
 import { eventually } from "../support/eventually";
 import { ed25519 } from "../support/ssh-keys";
 
@@ -146,6 +149,55 @@ describe("reaching a VM", () => {
   });
 });
 
+describe("OpenSSH certificates", () => {
+  const keygen = (...args: string[]): unknown => execFileSync("ssh-keygen", ["-q", ...args], { cwd: dir });
+  /** A new key, which is in no authorized_keys, with a certificate next to it. */
+  const certified = (name: string, type: string, validity = "-5m:+1h"): string => {
+    keygen("-t", type, "-N", "", "-f", name);
+    keygen("-s", "ca", "-I", name, "-n", "root", "-V", validity, `${name}.pub`);
+    return join(dir, name);
+  };
+  const sshd = async (script: string): Promise<void> => {
+    await lab.exec(lab.vm(2), `${script}; kill -HUP $(cat /run/sshd.pid); sleep 1`);
+  };
+  const [CA, CONF] = ["/etc/ssh/ca.pub", "/etc/ssh/sshd_config.d/ca.conf"];
+
+  beforeAll(async () => {
+    keygen("-t", "ed25519", "-N", "", "-f", "ca");
+    const ca = readFileSync(join(dir, "ca.pub"), "utf8").trim();
+    await sshd(`echo '${ca}' > ${CA}; echo TrustedUserCAKeys ${CA} > ${CONF}`);
+  });
+  afterAll(() => sshd(`rm ${CA} ${CONF}`));
+
+  test.each(["ed25519", "ecdsa", "rsa"])("of %s keys work from a file, and from the agent", async (type) => {
+    const privateKeyFile = certified(type, type);
+    expect((await (await connect(lab.vm(2), { privateKeyFile })).run("id -un")).stdout).toBe("root\n");
+
+    const SSH_AUTH_SOCK = join(dir, `${type}.sock`);
+    const agent = spawn("ssh-agent", ["-D", "-a", SSH_AUTH_SOCK], { stdio: "ignore" });
+    const env = jest.replaceProperty(process, "env", { ...process.env, SSH_AUTH_SOCK });
+    try {
+      await eventually("the agent listens", 10_000, async () => existsSync(SSH_AUTH_SOCK), 50);
+      execFileSync("ssh-add", ["-q", privateKeyFile], { env: process.env });
+      const host = await connect(lab.vm(2), { privateKeyFile: undefined, agent: true });
+      expect((await host.run("id -un")).stdout).toBe("root\n");
+    } finally {
+      env.restore();
+      agent.kill();
+    }
+  });
+
+  test("that are expired, for another user or for another key are named in the error", async () => {
+    const why = async (more: Partial<SshOptions>): Promise<string> =>
+      (await failure(connect(lab.vm(2), more))).message;
+    const [expired, valid] = [certified("old", "ed25519", "-2h:-1h"), certified("new", "ed25519")];
+    expect(await why({ privateKeyFile: expired })).toMatch(/certificate .*old-cert.pub \(expired at 20/);
+    expect(await why({ privateKeyFile: valid, user: "admin" })).toMatch(/new-cert.pub \(for root\)/);
+    copyFileSync(`${valid}-cert.pub`, `${expired}-cert.pub`);
+    expect(await why({ privateKeyFile: expired })).toMatch(/old-cert.pub: it certifies another key/);
+  });
+});
+
 describe("users other than root", () => {
   test("become root with sudo if that needs no password", async () => {
     const host = await connect(lab.vm(1), { user: "admin" });
@@ -173,6 +225,31 @@ describe("users other than root", () => {
     }
     const error = await failure(connect(lab.vm(1), { user: "payer", sudoPassword: "wrong" }));
     expect(error.message).toMatch(/^payer@.*cannot become root: .* 1 incorrect password attempt/s);
+  });
+
+  test("run a command with the CLI, through a jump host, with a passphrase and a sudo password in files", async () => {
+    const [jump, vm] = [lab.vm(2), lab.vm(1)];
+    const file = (name: string, content: string | Buffer): string => {
+      writeFileSync(join(dir, name), content, { mode: 0o600 });
+      return join(dir, name);
+    };
+    const key = file("locked", readFileSync(vm.privateKeyFile));
+    execFileSync("ssh-keygen", ["-q", "-p", "-N", "pass phrase", "-f", key]);
+    const echo = "/usr/local/bin/milvus-onprem";
+    await lab.exec(vm, `printf '#!/bin/sh\\necho "$(id -un) $SUDO_USER $*"' > ${echo}; chmod +x ${echo}`);
+    await build();
+    try {
+      // prettier-ignore
+      const output = await run(join(ROOT, "dist/milvus-onprem"), [
+        "status", "--ssh", `payer@${vm.address}`, "--host-key", vm.hostKey, "-i", key,
+        "--jump", `root@${jump.address}`, "--jump-host-key", jump.hostKey,
+        "--passphrase-file", file("passphrase", "pass phrase\r\n"),
+        "--sudo-password-file", file("sudo", "open sesame'7\n"),
+      ]);
+      expect(output).toMatch(/^root payer status/);
+    } finally {
+      await lab.exec(vm, `rm ${echo}`);
+    }
   });
 
   test("get an error with a solution if they can't", async () => {
