@@ -176,6 +176,8 @@ export interface JoinRequest {
   clockMs: number;
   hostname: string;
   machineId?: string;
+  /** As `uname -m` prints it. */
+  arch?: string;
 }
 
 /** POST /join/place, from a VM that has its certificates and a running daemon. */

@@ -1,3 +1,4 @@
+import { machine as architecture } from "node:os";
 import { version } from "../../../package.json";
 import { DaemonError } from "../../api/client";
 import type { JoinReply, JoinRequest, JoinTerms } from "../../api/wire";
@@ -82,6 +83,7 @@ export async function ask(
     milvusCsrPem: keys.milvus.csrPem,
     daemonPort,
     dataRoot,
+    arch: architecture(),
     daemonVersion: version,
     clockMs: Date.now(),
   };

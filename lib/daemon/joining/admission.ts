@@ -1,5 +1,6 @@
 import type { ClusterSpec, PeerAddress } from "../../cluster/spec";
 import { checkAddress, checkName, checkNewPeerName, isLoopback } from "../../cluster/validators";
+import { machine } from "node:os";
 import { compareHosts } from "../../host/preflight/compare";
 import { findingText, type Finding } from "../../host/preflight/finding";
 import { Conflict } from "../../util/errors";
@@ -50,7 +51,7 @@ export function admitToFormed(
 ): string[] {
   const others = spec.peers.filter((peer) => peer.name !== candidate.name);
   const holder = holderOf(others, candidate);
-  // Only compares the clocks: the host names of the other peers are not recorded.
+  // Only compares clocks and architectures: the host names of the other peers are not recorded.
   const findings = compareHosts(
     [{ name: self.name, hostname: "", clockOffsetMs: 0 }, candidate].map(factsOf),
   );
@@ -117,11 +118,11 @@ function problemWithAll(
   return errors.length === 0 ? undefined : errors.map((p) => p.message).join("; ");
 }
 
-type HostFacts = Pick<JoinedPeer, "name" | "hostname" | "machineId" | "clockOffsetMs">;
+type HostFacts = Pick<JoinedPeer, "name" | "hostname" | "machineId" | "arch" | "clockOffsetMs">;
 
 function factsOf(peer: HostFacts): Parameters<typeof compareHosts>[0][number] {
-  const { name, hostname, machineId, clockOffsetMs: offsetMs } = peer;
-  return { name, facts: { hostname, machineId, clock: { offsetMs, uncertaintyMs: 0 } } };
+  const { name, hostname, machineId, arch = machine(), clockOffsetMs: offsetMs } = peer;
+  return { name, facts: { hostname, machineId, arch, clock: { offsetMs, uncertaintyMs: 0 } } };
 }
 
 function textsOf(findings: readonly Finding[]): string[] {

@@ -113,9 +113,9 @@ export class Bootstrap {
     const { identity, caPem, file, log } = this.o;
     const keySha256 = await keyOf(request);
     refuseOtherSetup(request, identity);
-    const { name, address, hostname, machineId, clockMs } = request;
+    const { name, address, hostname, machineId, arch, clockMs } = request;
     const clockOffsetMs = clockMs - Date.now();
-    const candidate = { name, address, keySha256, hostname, machineId, clockOffsetMs };
+    const candidate = { name, address, keySha256, hostname, machineId, arch, clockOffsetMs };
     const { peers, warnings } = await this.decide(candidate);
     const { template, caKeyPem, expected } = this.cluster;
     const certificates = await certify(request, template, { certPem: caPem, keyPem: caKeyPem });

@@ -39,6 +39,8 @@ export interface JoinedPeer {
   readonly keySha256: string;
   readonly hostname: string;
   readonly machineId?: string;
+  /** As `uname -m` prints it. Absent for the first peer, whose daemon compares the others with itself. */
+  readonly arch?: string;
   /** Its clock minus that of the first peer when it joined, in milliseconds. */
   readonly clockOffsetMs: number;
 }

@@ -36,6 +36,7 @@ const joinRequest = z.strictObject({
   clockMs: z.number().int().describe("time on the VM when this was sent, in milliseconds since 1970"),
   hostname: z.string().min(1).max(253),
   machineId: z.string().max(64).optional(),
+  arch: z.string().max(32).optional().describe("as `uname -m` prints it"),
 });
 
 const joinTerms: z.ZodType<JoinTerms> = z

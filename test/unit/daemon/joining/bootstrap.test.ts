@@ -210,6 +210,7 @@ test.each<[string, Partial<JoinRequest>, RegExp]>([
     { clockMs: Date.now() + 3_600_000 },
     /peer-2 is (59|60) min \d+ s ahead of peer-1/,
   ],
+  ["another CPU architecture", { arch: "riscv64" }, /different CPU architectures.*peer-2 is riscv64/],
   ["a host name that another peer has", { hostname: "vm1" }, /peer-1, peer-2 are all called "vm1"/],
   ["an invalid name", { name: "Peer_2" }, /is not a DNS label/],
   ["the name of etcd's own user", { name: "root" }, /"root" is also etcd's own user/],

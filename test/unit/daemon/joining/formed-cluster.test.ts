@@ -65,6 +65,7 @@ test.each<[string, () => Partial<JoinRequest>, RegExp]>([
   ["an invalid name", () => ({ name: "VM 4" }), /VM 4/],
   ["the name of etcd's own user", () => ({ name: "root" }), /"root" is also etcd's own user/],
   ["a loopback address", () => ({ address: "127.0.0.1" }), /loopback/],
+  ["another CPU architecture", () => ({ arch: "riscv64" }), /different CPU architectures/],
   ["a clock that is wrong", () => ({ clockMs: Date.now() + 300_000 }), /clock/],
   [
     "another data directory",
