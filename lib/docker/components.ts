@@ -1,3 +1,4 @@
+import { finished } from "node:stream/promises";
 import type Dockerode from "dockerode";
 import { hasStatus } from "./client";
 import type { Component, ComponentEvent, Components, EventsOptions, Phase } from "./interface";
@@ -11,6 +12,18 @@ const ACTIONS = ["start", "die", "kill", "stop", "health_status"];
  * pkg/compose/convergence.go).
  */
 const PROVISIONAL = /^\/[0-9a-f]{12}_/;
+
+const EXEC_MS = 10_000;
+
+async function succeedsIn(container: Dockerode.Container, script: string): Promise<boolean> {
+  try {
+    const exec = await container.exec({ Cmd: ["sh", "-c", script], AttachStdout: true, AttachStderr: true });
+    await finished((await exec.start({})).resume(), { signal: AbortSignal.timeout(EXEC_MS) });
+    return (await exec.inspect()).ExitCode === 0;
+  } catch {
+    return false;
+  }
+}
 
 export class DockerComponents implements Components {
   private readonly labels: string[];
@@ -54,8 +67,14 @@ export class DockerComponents implements Components {
     }
   }
 
+  /**
+   * If a container has no stop signal, as with Silo's image, Docker takes any signal for one, and doesn't restart the container after its next
+   * crash (moby 29.7.2 daemon/kill.go, ExitOnNext). So a signal to reload comes from inside, unless the image has no shell.
+   */
   async signal(service: string, signal: NodeJS.Signals): Promise<void> {
-    await (await this.container(service)).kill({ signal });
+    const container = await this.container(service);
+    if (signal === "SIGHUP" && (await succeedsIn(container, "kill -s HUP 1"))) return;
+    await container.kill({ signal });
   }
 
   async events({ sinceSeconds, signal, onEvent }: EventsOptions): Promise<void> {

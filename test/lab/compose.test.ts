@@ -51,6 +51,21 @@ test.each([
   },
 );
 
+test("Docker restarts a crashed container that has reloaded before, also if its image has no stop signal", async () => {
+  const script = "trap 'echo reloaded' HUP; trap 'exit 1' USR1; echo started; while :; do sleep 0.1; done";
+  const querynode = { image: imageOf(base), container_name: NAME, command: ["bash", "-c", script] };
+  writeFileSync(file, JSON.stringify({ services: { querynode: { ...querynode, restart: "always" } } }));
+  await compose.down(0);
+  await compose.up(signal);
+  const logged = (lines: string): Promise<void> =>
+    eventually(lines, 20_000, async () => (await docker("logs", NAME)).replaceAll("\n", " ") === lines);
+  await logged("started");
+  await components.signal("querynode", "SIGHUP");
+  await logged("started reloaded");
+  process.kill(Number(await docker("inspect", "--format", "{{.State.Pid}}", NAME)), "SIGUSR1");
+  await logged("started reloaded started");
+});
+
 /** This machine has no compose, so the test uses the one in the daemon's image. */
 async function takePlugin(): Promise<void> {
   const plugins = join(folder, "cli-plugins");
