@@ -156,6 +156,9 @@ export class FakeImages implements Images {
   async freeBytes(): Promise<number> {
     return this.free;
   }
+  async bytesToLoad(bytes: number): Promise<number> {
+    return 2 * bytes;
+  }
 }
 
 /** The containers of an engine in memory. Like Docker, it reports an event for each change. */

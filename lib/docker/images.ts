@@ -94,6 +94,12 @@ export class DockerImages implements Images {
     return bavail * bsize;
   }
 
+  /** The engine keeps the archive until it has unpacked it. containerd's image store reports compressed sizes, and keeps both forms. */
+  async bytesToLoad(bytes: number): Promise<number> {
+    const { DriverStatus } = (await this.docker.info()) as { DriverStatus?: string[][] | null };
+    return (DriverStatus?.flat().includes("io.containerd.snapshotter.v1") ? 4 : 2) * bytes;
+  }
+
   private async inspect(reference: string): Promise<Dockerode.ImageInspectInfo | undefined> {
     try {
       return await this.docker.getImage(reference).inspect();

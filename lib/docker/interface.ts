@@ -124,6 +124,8 @@ export interface Images {
   load(archive: Readable, signal: AbortSignal): Promise<void>;
   /** Free space on the disk that holds the images. */
   freeBytes(): Promise<number>;
+  /** Free space that loading an image of this size needs. */
+  bytesToLoad(bytes: number): Promise<number>;
 }
 
 export interface RegistryAuth {

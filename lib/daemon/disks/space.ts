@@ -16,6 +16,12 @@ export interface FileSystem extends Space {
 
 /** A file that Docker keeps in its own data directory, and mounts into each container. */
 const OF_DOCKER = "/etc/hostname";
+/** The daemon's own container is on the disk of the images. With containerd's image store, that may not be the one of Docker's data directory. */
+const OF_IMAGES = "/";
+const NAMES: Readonly<Record<string, string>> = {
+  [OF_DOCKER]: "Docker's data directory",
+  [OF_IMAGES]: "Docker's image store",
+};
 
 /** Each file system with data of a peer, once. Asks one after the other: a disk that hangs must not hold up all file access. */
 export async function spaceOf(
@@ -27,12 +33,19 @@ export async function spaceOf(
   for (const { path, data } of placesOf(spec, peer)) {
     const at = await files.space(path);
     if (!at) continue;
-    const { device, ...space } = at;
-    const name = path === OF_DOCKER ? "Docker's data directory" : path;
-    const before = found.get(device) ?? { path: name, holds: [], ...space };
+    const { device: own, ...space } = at;
+    const under = path === OF_IMAGES ? [...found].find(([, other]) => looksSame(other, space)) : undefined;
+    const device = under?.[0] ?? own;
+    const before = found.get(device) ?? { path: NAMES[path] ?? path, holds: [], ...space };
     found.set(device, { ...before, holds: [...new Set([...before.holds, ...data])] });
   }
   return [...found.values()];
+}
+
+/** An overlay has a device number of its own, but the sizes of the file system under it. */
+function looksSame(a: Space, b: Space): boolean {
+  const isNear = (x: number, y: number): boolean => Math.abs(x - y) <= a.totalBytes / 100;
+  return isNear(a.totalBytes, b.totalBytes) && isNear(a.freeBytes, b.freeBytes);
 }
 
 interface Place {
@@ -52,5 +65,6 @@ function placesOf(spec: ClusterSpec, peer: string): Place[] {
     ...(pulsarHost(spec) === peer ? [{ path: dataDir(spec, "pulsar"), data: ["pulsar"] }] : []),
     { path: dataDir(spec, "milvus"), data: ["milvus"] },
     { path: OF_DOCKER, data: ["docker"] },
+    { path: OF_IMAGES, data: ["docker"] },
   ];
 }

@@ -164,12 +164,12 @@ class Search {
       throw new Error(`${peer.name} sent an archive that does not contain ${reference}`);
   }
 
-  /** The engine keeps the archive until it has unpacked it. */
   private async mustHaveRoom({ name }: PeerSpec, bytes: number): Promise<void> {
-    const free = await this.o.archives.freeBytes();
-    if (free >= 2 * bytes) return;
+    const { archives } = this.o;
+    const [free, needed] = await Promise.all([archives.freeBytes(), archives.bytesToLoad(bytes)]);
+    if (free >= needed) return;
     throw new Error(
-      `no room to copy ${this.reference} from ${name}: ${bytesText(2 * bytes)} are needed on Docker's disk, ${bytesText(free)} are free`,
+      `no room to copy ${this.reference} from ${name}: ${bytesText(needed)} are needed on Docker's disk, ${bytesText(free)} are free`,
     );
   }
 }

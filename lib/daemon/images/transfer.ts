@@ -2,7 +2,7 @@ import { Transform, pipeline, type Readable } from "node:stream";
 import type { Images } from "../../docker/interface";
 
 /** What peers need of Docker to copy images from each other. */
-export type ImageArchives = Pick<Images, "bytes" | "save" | "load" | "freeBytes">;
+export type ImageArchives = Pick<Images, "bytes" | "save" | "load" | "freeBytes" | "bytesToLoad">;
 
 /** The same stream. Reports how many bytes have passed so far, and its end, also after an error. */
 export function counted(

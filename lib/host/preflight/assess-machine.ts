@@ -64,7 +64,9 @@ function dataRoot({ dataRoot }: HostFacts): Finding[] {
 function dockerDisk({ dataDisk, dockerDisk: disk, docker }: HostFacts): Finding[] {
   if (disk === undefined || disk.mount === dataDisk?.mount || disk.freeMb >= need.MIN_DOCKER_DISK_MB)
     return [];
-  const why = `${gib(disk.freeMb)} free on ${disk.mount}, which holds ${docker.rootDir ?? disk.path}; at least ${gib(need.MIN_DOCKER_DISK_MB)} is needed`;
-  const fix = "Free some space there (docker system prune), or move Docker's data-root";
+  const isContainerd = docker.rootDir !== undefined && !docker.rootDir.startsWith(disk.path);
+  const images = isContainerd ? disk.path : (docker.rootDir ?? disk.path);
+  const why = `${gib(disk.freeMb)} free on ${disk.mount}, which holds ${images}; at least ${gib(need.MIN_DOCKER_DISK_MB)} is needed`;
+  const fix = `Free some space there (docker system prune), or move ${isContainerd ? "containerd's root" : "Docker's data-root"}`;
   return [error("docker-disk", "no room for images", why, fix)];
 }

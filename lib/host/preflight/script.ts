@@ -117,6 +117,11 @@ fi
  * proxy stay on the VM.
  */
 const DOCKER = `
+containerd_root() { # With containerd's image store, images are in the root of the host's containerd, whatever data-root is.
+  case $(docker info --format '{{.DriverStatus}}' 2>/dev/null) in *io.containerd.snapshotter*) ;; *) return ;; esac
+  root=$(containerd config dump 2>/dev/null | sed -n 's/^root = .\\(.*\\).$/\\1/p')
+  [ ! -d "\${root:=/var/lib/containerd}" ] || docker_root=$root
+}
 docker_root=
 docker_config=\${DOCKER_CONFIG:-$HOME/.docker}/config.json
 if ! has docker; then
@@ -129,6 +134,7 @@ elif version=$(timeout 15 docker version --format '{{.Server.Version}} {{range .
     *)
       info=$(docker info --format '{{.Driver}}\t{{.DockerRootDir}}\t{{.SecurityOptions}}\t{{.CgroupVersion}}\t{{.HTTPProxy}}\t{{.HTTPSProxy}}\t{{.NoProxy}}\t{{.LiveRestoreEnabled}}' 2>/dev/null | sed 's|://[^[:space:]]*@|://|g')
       docker_root=$(printf '%s' "$info" | cut -f 2)
+      containerd_root
       fact docker running "\${version%% *}" "$info"
       docker ps --no-trunc --format 'container\t{{.ID}}\t{{.Names}}\t{{.Label "com.docker.compose.project"}}' ;;
   esac

@@ -1,11 +1,22 @@
 import { alertLine } from "../../../lib/daemon/alerts/alert";
 import { DiskWatch, lacksRoom, leftMs, type Pace, paceAfter } from "../../../lib/daemon/disks/disk-watch";
+import { spaceOf } from "../../../lib/daemon/disks/space";
 import { type Disk, stateOf } from "../../../lib/plan/disk";
 import type { LostDrive } from "../../../lib/plan/resilience";
 import { specOf } from "./support";
 
 const GIB = 2 ** 30;
 const HOUR_MS = 3_600_000;
+
+test.each([
+  ["on the same disk are not listed again", 100, ["/data"]],
+  ["on containerd's own disk are watched", 20, ["/data", "Docker's image store"]],
+])("images %s", async (_, gib, expected) => {
+  const disk = (device: number, size: number) => ({ device, totalBytes: size * GIB, freeBytes: GIB });
+  const space = async (path: string) => (path === "/" ? disk(2, gib) : disk(1, 100));
+  const found = await spaceOf(specOf("/data"), "peer-1", { space });
+  expect(found.map(({ path }) => path)).toEqual(expected);
+});
 
 describe("forecast", () => {
   const after = (hours: number, perHour: number): Pace => {

@@ -23,6 +23,7 @@ beforeEach(async () => {
     if (path === "/images/example/x:1/json")
       return response.end('{"Id":"sha256:1","Size":77,"RepoTags":["example/x:1"]}');
     if (path === "/images/example/x:1/get") return response.end("an archive");
+    if (path === "/info") return response.end(last);
     if (path === "/images/create") return response.end(last);
     if (path === "/images/load") {
       response.write('{"stream":"reading"}\n');
@@ -38,6 +39,13 @@ beforeEach(async () => {
 afterEach(() => new Promise((resolve) => engine.close(resolve)));
 
 const never = new AbortController().signal;
+
+test("loading an image needs twice its size, or four times with containerd's image store", async () => {
+  last = '{"DriverStatus":[["Backing Filesystem","extfs"]]}';
+  expect(await images.bytesToLoad(10)).toBe(20);
+  last = '{"DriverStatus":[["driver-type","io.containerd.snapshotter.v1"]]}';
+  expect(await images.bytesToLoad(10)).toBe(40);
+});
 
 test("finds, saves and loads images", async () => {
   expect(await images.bytes("example/x:1")).toBe(77);

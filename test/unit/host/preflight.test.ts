@@ -45,6 +45,13 @@ test("collects facts about this machine in one round trip", async () => {
   expect(Math.abs(facts.clock.offsetMs)).toBeLessThanOrEqual(facts.clock.uncertaintyMs + 1);
 });
 
+test("measures containerd's disk if Docker keeps its images there", async () => {
+  const info = `case $3 in *DriverStatus*) echo '[[driver-type io.containerd.snapshotter.v1]]' ;; *) printf 'overlayfs\\t/var/lib/docker\\n' ;; esac`;
+  local.program("docker", `case $1 in version) echo 29.7.2 ;; info) ${info} ;; esac`);
+  local.program("containerd", `echo "version = 3"; echo "root = '$DIR/bin'"; echo "  root = '/of/a/plugin'"`);
+  expect((await preflight(local.host, options())).facts.dockerDisk?.path).toBe(`${local.dir}/bin`);
+});
+
 test("distinguishes an empty data directory, ours, and one with other files", async () => {
   const dataRoot = join(local.dir, "data");
   const state = async () => (await preflight(local.host, options({ dataRoot }))).facts.dataRoot;
