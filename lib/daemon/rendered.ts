@@ -16,12 +16,14 @@ import { dirname, join } from "node:path";
 import type { Drift } from "../plan/drift";
 import { lostBelongings, pathsToLookAt } from "../plan/lost";
 import { renderPeer, type EtcdMember } from "../render";
+import { NFTABLES_CONF } from "../render/nftables";
 import { dataPathsOutside } from "../cluster/disks";
 import { peerOf } from "../cluster/host";
 import { CONFIG_DIR, REVOKED_CERTS } from "../cluster/paths";
 import type { ClusterSecrets } from "../cluster/secrets";
 import type { ClusterSpec } from "../cluster/spec";
 import { readIfThere, writeAtomic } from "../util/files";
+import { labelForHost } from "../util/selinux";
 import { pulsarAside } from "../pulsar/data";
 import { keepRevocationList } from "./identity/revoked";
 import type { FileDifference, RenderedFiles, SpaceAt } from "./forming/step";
@@ -67,6 +69,7 @@ export class RenderedOnDisk implements RenderedFiles {
       const path = join(this.renderDir, name);
       if (live && (await exists(path))) await writeFile(path, content);
       else await writeAtomic(path, content, mode);
+      if (name === NFTABLES_CONF) await labelForHost(path);
       written.push(name);
     }
     return written;

@@ -6,8 +6,10 @@ import {
   KEEPER_CONTAINER,
   MOUNT_FOLDER,
   MOUNT_PARENT,
+  RENDER_DIR,
   RUN_DIR,
 } from "../cluster/paths";
+import { NFTABLES_CONF } from "../render/nftables";
 import { messageOf } from "../util/wait";
 import { HostError } from "./errors";
 import { quote, type Machine } from "./machine";
@@ -223,6 +225,12 @@ label() {
     chcon -R -t container_file_t "$dir" || return
   done
 }
+label_for_host() { # FILE that a service of the host reads
+  command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled || return 0
+  case $(stat -c %C "$1" 2>/dev/null) in *:etc_t:*) return 0 ;; esac
+  ! command -v semanage >/dev/null 2>&1 || semanage fcontext -a -t etc_t "$1" >/dev/null 2>&1 || :
+  [ ! -e "$1" ] || chcon -t etc_t "$1"
+}
 `;
 
 /** A data directory without files (drives may be mounted in it) is marked as ours. Only a marked one is ever deleted. */
@@ -232,6 +240,7 @@ ${LABEL}
 ${NEEDS_DISK}
 mkdir -p ${CONFIG_DIR} ${MOUNT_PARENT} "$data" || exit
 label ${CONFIG_DIR} "$data" || exit
+label_for_host ${RENDER_DIR}/${NFTABLES_CONF} || exit
 [ ! -e ${PLACES_FILE} ] || while read -r kind path; do
   [ "$kind" = dir ] || path=$path/${MOUNT_FOLDER}
   label "$path" || exit
