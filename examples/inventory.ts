@@ -22,8 +22,12 @@ interface Inventory {
 }
 
 const file = process.env.MILVUS_ONPREM_INVENTORY;
-const inventory: Inventory =
-  file === undefined ? example : JSON.parse(new TextDecoder().decode(readFileSync(file)));
+const inventory: Inventory = file === undefined ? example : JSON.parse(textOf(readFileSync(file)));
+
+/** Windows' editors and PowerShell write a byte order mark, or UTF-16. */
+function textOf(bytes: Buffer): string {
+  return new TextDecoder({ 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0] ?? 0] ?? "utf-8").decode(bytes);
+}
 
 /** Settings that depend on where the cluster runs. */
 export const settings: Omit<MilvusClusterProps, "version"> = {
