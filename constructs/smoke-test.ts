@@ -52,7 +52,7 @@ export class SmokeTest extends Construct implements ITerraformDependable {
   private validate(cluster: MilvusCluster): string[] {
     if (cluster.peers.length === 0 || commandFor(cluster) !== undefined) return [];
     return [
-      "no peer can be reached from a command line, which takes neither secrets nor a jump host; give one peer ssh.privateKeyFile without a passphrase or ssh.agent, or leave the SmokeTest out",
+      "no peer can be reached from a command line, which takes neither secrets nor a jump host; give one peer ssh.privateKeyFile without a passphrase or ssh.agent, and no ssh.sudoPassword, or leave the SmokeTest out",
     ];
   }
 }

@@ -75,10 +75,11 @@ describe("SmokeTest", () => {
   it.each<[string, SshProps]>([
     ["with a password only", { user: "ops", password: "secret" }],
     ["with a key that has a passphrase", { user: "ops", privateKeyFile: "/keys/id", passphrase: "p" }],
+    ["with a sudo password", { user: "ops", agent: true, sudoPassword: "secret" }],
     ["through a jump host", { user: "ops", agent: true, jump: { user: "hop", host: "198.18.9.1" } }],
   ])("is refused if every peer is only reached %s", (_, ssh) => {
     expect(validationErrors(withLogins(ssh, ssh, ssh))).toEqual([
-      "[search/vectors/smoke] no peer can be reached from a command line, which takes neither secrets nor a jump host; give one peer ssh.privateKeyFile without a passphrase or ssh.agent, or leave the SmokeTest out",
+      "[search/vectors/smoke] no peer can be reached from a command line, which takes neither secrets nor a jump host; give one peer ssh.privateKeyFile without a passphrase or ssh.agent, and no ssh.sudoPassword, or leave the SmokeTest out",
     ]);
   });
 });
