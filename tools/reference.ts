@@ -47,7 +47,7 @@ const hcl = (example: string): string => `## In HCL
 The provider is part of the npm package. Put it where Terraform and OpenTofu look for it, next to your configuration:
 
 \`\`\`sh
-npm install <git URL of this repository>
+npm install --allow-git=root <git URL of this repository>
 FOLDER=${folder}
 mkdir -p $FOLDER
 cp node_modules/${name}/dist/terraform-provider-milvus $FOLDER/terraform-provider-milvus_v${version}
