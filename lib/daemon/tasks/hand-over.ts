@@ -17,13 +17,16 @@ const CALL_MS = 10_000;
 /** To load a node's segments elsewhere. What has not moved by then moves while the node stops. */
 export const MOVE_MS = 120_000;
 
+/** Go encodes an empty slice as [] or null, or omits it (Milvus 2.6.22 internal/proxy/management.go). */
+const slice = <T extends z.ZodType>(item: T) =>
+  z
+    .array(item)
+    .nullish()
+    .transform((items) => items ?? []);
 const nodeList = z.object({
-  nodeInfos: z.array(z.object({ ID: z.number(), address: z.string(), state: z.string() })).default([]),
+  nodeInfos: slice(z.object({ ID: z.number(), address: z.string(), state: z.string() })),
 });
-const distribution = z.object({
-  channel_names: z.array(z.unknown()).default([]),
-  sealed_segmentIDs: z.array(z.unknown()).default([]),
-});
+const distribution = z.object({ channel_names: slice(z.unknown()), sealed_segmentIDs: slice(z.unknown()) });
 
 type Context = Pick<TaskContext, "config" | "signal"> & {
   readonly adapters: Pick<TaskContext["adapters"], "http">;

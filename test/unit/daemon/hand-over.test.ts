@@ -26,7 +26,7 @@ class Proxies {
   left = [
     '{"channel_names":["by-dev-dml_0"],"sealed_segmentIDs":[449]}',
     '{"sealed_segmentIDs":[449]}',
-    '{"ID":7}',
+    '{"channel_names":null,"sealed_segmentIDs":[]}',
   ];
   readonly away = new Set<string>();
   readonly refuses = new Set<string>();

@@ -26,7 +26,8 @@ class Management:
             return 500, json.dumps({"msg": f"node not found[node={number}]"})
         known = self._note(number)
         if path == "/distribution/get":
-            return 200, json.dumps({"ID": int(number)} | ({} if "moved" in known else {"sealed_segmentIDs": [SEGMENT]}))
+            segments = [] if "moved" in known else [str(SEGMENT)]
+            return 200, json.dumps({"channel_names": None, "sealed_segmentIDs": segments})
         changes = {"/node/suspend": known | {"suspended"}, "/node/resume": set(), "/transfer/channel": known}
         changes["/transfer/segment"] = known | {"moved"} if form.get("copy_mode") == "false" else known
         if path not in changes:
