@@ -4,8 +4,8 @@ import { sameSpec } from "../../cluster/same";
 import type { ClusterSpec } from "../../cluster/spec";
 import { FIREWALL_TABLE, firewallRules } from "../../render/nftables";
 import { nft, NO_SUCH_TABLE } from "../../util/nft";
+import { PeerAddresses } from "../../util/peer-addresses";
 import { messageOf, until } from "../../util/wait";
-import { PeerAddresses } from "./peer-addresses";
 
 /** Several ticks of FirewallWatch. */
 const LOAD_MS = 20_000;

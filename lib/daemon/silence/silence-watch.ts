@@ -20,8 +20,8 @@ export type Standing = "heard" | "missed" | "silent";
 export interface SilenceOptions extends WatchOptions {
   /** All peers but this one. */
   readonly peers: readonly PeerAddress[];
-  /** Whether the machine of a peer answers at all. `before` decides which ports are tried. */
-  readonly answers: (peer: PeerAddress, before: Standing) => Promise<boolean>;
+  /** Whether the machine of a peer answers at all. `before` decides which ports are tried. Undefined while its address is unknown. */
+  readonly answers: (peer: PeerAddress, before: Standing) => Promise<boolean | undefined>;
   /** How many milliseconds ago another peer heard the others; rejects when it does not answer in time. */
   readonly heardBy: (peer: PeerAddress) => Promise<Readonly<Record<string, number>>>;
   /** IP addresses of a peer. */
@@ -43,7 +43,7 @@ interface Heard {
 
 interface Silent {
   readonly addresses: readonly string[];
-  sessionsEnded: boolean;
+  sessions: "open" | "retry" | "ended";
 }
 
 /**
@@ -54,6 +54,7 @@ export class SilenceWatch extends Watch<SilenceOptions> {
   protected override readonly tickMs = 500;
   private readonly heard = new Map<string, Heard>();
   private readonly silent = new Map<string, Silent>();
+  private wasInMinority = false;
   private blocked = "";
   private renewedMs = -Infinity;
   private readonly warn = withoutRepeats((problem) => this.o.log.warn(problem));
@@ -68,8 +69,10 @@ export class SilenceWatch extends Watch<SilenceOptions> {
   async tick(): Promise<void> {
     const { peers, answers } = this.o;
     const answered = await Promise.all(peers.map((peer) => answers(peer, this.standing(peer.name))));
-    peers.forEach(({ name }, i) => this.note(name, answered[i]!));
+    peers.forEach(({ name }, i) => this.note(name, answered[i]));
     if (this.stopped) return;
+    if (this.wasInMinority && this.hearsMost()) this.forgetSuspicions();
+    this.wasInMinority = !this.hearsMost();
     for (const peer of peers) if (this.missed(peer.name) === 0) this.returned(peer);
     const suspects = peers.filter(({ name }) => this.missed(name) >= MISSES && !this.silent.has(name));
     await Promise.all(suspects.map((peer) => this.suspect(peer)));
@@ -93,7 +96,15 @@ export class SilenceWatch extends Watch<SilenceOptions> {
     return heard + 1 >= quorumOf(peers.length + 1);
   }
 
-  private note(name: string, answered: boolean): void {
+  /** What a peer has missed in a minority says nothing about the others: after a partition, links don't return at the same moment. */
+  private forgetSuspicions(): void {
+    this.silent.clear();
+    for (const [name, heard] of this.heard)
+      this.heard.set(name, { ...heard, missed: Math.min(heard.missed, 1) });
+  }
+
+  private note(name: string, answered: boolean | undefined): void {
+    if (answered === undefined) return;
     const atMs = answered ? this.now() : (this.heard.get(name)?.atMs ?? this.now());
     this.heard.set(name, { atMs, missed: answered ? 0 : this.missed(name) + 1 });
   }
@@ -107,15 +118,20 @@ export class SilenceWatch extends Watch<SilenceOptions> {
     return this.missed(name) > 0 ? "missed" : "heard";
   }
 
-  /** Leaves the peer alone if another one still hears it: then only the network between it and this peer is broken. */
-  private async suspect(peer: PeerAddress): Promise<void> {
-    const { peers, heardBy, resolve, log } = this.o;
+  /** If another peer still hears it, only the link between it and this peer is broken. */
+  private async isHeardElsewhere(peer: PeerAddress): Promise<boolean> {
+    const { peers, heardBy } = this.o;
     const others = peers.filter(({ name }) => this.missed(name) === 0);
     const ages = await Promise.all(
       others.map((other) => heardBy(other).catch(() => ({}) as Record<string, number>)),
     );
-    if (ages.some((heard) => (ownMember(heard, peer.name) ?? Infinity) < RECENT_MS)) return;
-    this.silent.set(peer.name, { addresses: await resolve(peer).catch(() => []), sessionsEnded: false });
+    return ages.some((heard) => (ownMember(heard, peer.name) ?? Infinity) < RECENT_MS);
+  }
+
+  private async suspect(peer: PeerAddress): Promise<void> {
+    const { resolve, log } = this.o;
+    if (await this.isHeardElsewhere(peer)) return;
+    this.silent.set(peer.name, { addresses: await resolve(peer).catch(() => []), sessions: "open" });
     log.warn(
       `${peer.name} (${peer.address}) does not answer any peer: connections to it are reset until it does`,
     );
@@ -145,9 +161,12 @@ export class SilenceWatch extends Watch<SilenceOptions> {
 
   private async endSessions(peer: PeerAddress): Promise<void> {
     const found = this.silent.get(peer.name);
-    if (!found || found.sessionsEnded || !this.hearsMost()) return;
-    found.sessionsEnded = true;
+    if (!found || found.sessions === "ended" || !this.hearsMost()) return;
+    const isRetry = found.sessions === "retry";
+    found.sessions = "ended";
+    if (isRetry && (await this.isHeardElsewhere(peer))) return void this.silent.delete(peer.name);
+    if (this.silent.get(peer.name) !== found) return;
     // Without a quorum of etcd, for example while it elects a leader, the next look tries again.
-    await this.o.endSessions(peer).catch(() => (found.sessionsEnded = false));
+    await this.o.endSessions(peer).catch(() => (found.sessions = "retry"));
   }
 }

@@ -1,4 +1,3 @@
-import { lookup } from "node:dns/promises";
 import { hasEtcd } from "../../cluster/etcd";
 import { hostPort, peerOf } from "../../cluster/host";
 import { portsOf } from "../../cluster/ports";
@@ -8,6 +7,7 @@ import type { Store } from "../../etcd/interface";
 import { etcdClientUrl } from "../../render";
 import type { Http } from "../../util/http";
 import type { Log } from "../../util/log";
+import { PeerAddresses } from "../../util/peer-addresses";
 import type { Watch } from "../../util/watch";
 import { keys } from "../store/keys";
 import { answers } from "./answers";
@@ -54,14 +54,17 @@ export class Silence {
       restartEtcd: () => components.kill("etcd"),
       log,
     });
+    // A slow or failed DNS lookup says nothing about a peer, so probes only use IP addresses.
+    const addresses = new PeerAddresses();
     this.peers = new SilenceWatch({
       peers: spec.peers.filter(({ name }) => name !== self),
-      answers: ({ name, address }, before) => answersOnAny(address, portsToTry(spec, name, before)),
+      answers: ({ name, address }, before) =>
+        answersOnAny(addresses.lastKnown(address), portsToTry(spec, name, before)),
       heardBy: async ({ address }) => {
         const url = `https://${hostPort(address, spec.ports.daemon)}${HEARD_PATH}`;
         return JSON.parse((await http.get(url, ASK_MS)).body) as Record<string, number>;
       },
-      resolve: async ({ address }) => (await lookup(address, { all: true })).map((found) => found.address),
+      resolve: async ({ address }) => addresses.lastKnown(address),
       block: (blocked) => blockConnections(ports, blocked),
       endSessions: async ({ name, address }) => {
         await Promise.all([endSessions(store, address), endLease(store, virtualIp, name)]);
@@ -96,8 +99,12 @@ function portsToTry(spec: ClusterSpec, peer: string, before: Standing): readonly
   return before === "missed" ? remotePorts(spec, peer) : [spec.ports.daemon];
 }
 
-async function answersOnAny(address: string, ports: readonly number[]): Promise<boolean> {
-  const found = await Promise.all(ports.map((port) => answers(address, port)));
+async function answersOnAny(
+  addresses: readonly string[],
+  ports: readonly number[],
+): Promise<boolean | undefined> {
+  if (addresses.length === 0) return undefined;
+  const found = await Promise.all(addresses.flatMap((ip) => ports.map((port) => answers(ip, port))));
   return found.includes(true);
 }
 

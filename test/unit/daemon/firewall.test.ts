@@ -2,7 +2,7 @@ import type { ClusterSpec } from "../../../lib/cluster/spec";
 import { type Alert } from "../../../lib/daemon/alerts/alert";
 import { FirewallWatch } from "../../../lib/daemon/firewall/firewall-watch";
 import { HostFirewall } from "../../../lib/daemon/firewall/host-firewall";
-import { PeerAddresses } from "../../../lib/daemon/firewall/peer-addresses";
+import { PeerAddresses } from "../../../lib/util/peer-addresses";
 import { peers, spec } from "../cluster/fixture";
 
 const security = { internalPorts: "closed" } as const;
@@ -124,6 +124,19 @@ describe("host names", () => {
     await known.of(["a"]);
     code = failure;
     expect(await known.of(["a", "10.0.0.2"])).toEqual(["10.0.0.1", "10.0.0.2", "fd00::1"]);
+  });
+
+  test("can be read while DNS hangs, with one lookup at a time", async () => {
+    let [nowMs, lookups] = [0, 0];
+    const hangsLater = (): Promise<string[]> =>
+      lookups++ ? new Promise(() => {}) : Promise.resolve(["10.0.0.1"]);
+    const known = new PeerAddresses(hangsLater, () => nowMs);
+    expect(known.lastKnown("a")).toEqual([]);
+    for (; nowMs < 60_000; nowMs += 500) {
+      await new Promise(setImmediate);
+      expect(known.lastKnown("a")).toEqual(["10.0.0.1"]);
+    }
+    expect(lookups).toBe(2);
   });
 
   test("that were never resolved fail while DNS is down, and are left out if they don't exist", async () => {

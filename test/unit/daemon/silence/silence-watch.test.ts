@@ -107,10 +107,42 @@ test("a peer that is cut off itself ends no sessions, not even when it is back",
   await trial.looks(10);
   trial.deaf.delete("peer-2");
   trial.etcdHasQuorum = true;
+  await trial.looks(1);
   expect([trial.blocked.length > 0, trial.ended]).toEqual([true, []]);
   trial.deaf.clear();
   await trial.looks(10);
   expect(trial.ended).toEqual([]);
+});
+
+test("a peer that returns through one link first asks the others again before it ends sessions", async () => {
+  const trial = new Trial();
+  trial.deaf.add("peer-2").add("peer-3");
+  await trial.looks(10);
+  trial.deaf.delete("peer-2");
+  trial.heardBy["peer-2"] = { "peer-3": 400 };
+  await trial.looks(20);
+  expect([trial.ended, trial.blocked.at(-1)?.peers]).toEqual([[], []]);
+  trial.heardBy["peer-2"] = { "peer-3": 1_900 };
+  await trial.looks(1);
+  expect(trial.ended).toEqual(["peer-3"]);
+});
+
+test("a retry ends no sessions of a peer that another one hears by then", async () => {
+  const trial = new Trial();
+  trial.deaf.add("peer-3");
+  trial.etcdHasQuorum = false;
+  await trial.looks(8);
+  trial.heardBy["peer-2"] = { "peer-3": 400 };
+  await trial.looks(2);
+  trial.etcdHasQuorum = true;
+  await trial.looks(8);
+  expect([trial.ended, trial.blocked.at(-1)?.peers]).toEqual([[], []]);
+});
+
+test("a peer whose address is unknown is neither blocked nor reported as heard", async () => {
+  const trial = new Trial({ answers: async () => undefined });
+  await trial.looks(20);
+  expect([trial.blocked, trial.ended, trial.watch.ages, trial.watch.hearsMost()]).toEqual([[], [], {}, true]);
 });
 
 test("after a standstill of this VM, one missed answer has no consequences", async () => {
