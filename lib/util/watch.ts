@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Log, withoutRepeats } from "./log";
+import { messageOf } from "./wait";
 
 export const TICK_MS = 10_000;
 
@@ -7,9 +9,11 @@ export interface WatchOptions {
   readonly tickMs?: number;
   /** Milliseconds on a clock that never jumps. @default performance.now */
   readonly now?: () => number;
+  /** Gets the error of a tick that has thrown. @default - standard error, without the message, which nothing would redact */
+  readonly log?: Partial<Pick<Log, "info" | "warn" | "error">>;
 }
 
-/** Calls `tick` at regular intervals. One that takes longer delays the next. */
+/** Calls `tick` at regular intervals. One that takes longer delays the next; one that throws is logged, and ends neither the loop nor the process. */
 export abstract class Watch<O extends WatchOptions = WatchOptions> {
   /** Used if the options don't say. */
   protected readonly tickMs: number = TICK_MS;
@@ -49,12 +53,24 @@ export abstract class Watch<O extends WatchOptions = WatchOptions> {
     await sleep(Math.max(0, ms), undefined, { signal }).catch(() => undefined);
   }
 
+  private failure(error: unknown): string {
+    const detail = this.o.log?.warn
+      ? messageOf(error)
+      : (error as Error | undefined)?.stack?.match(/^ +at .*/m)?.[0].trim();
+    return `${this.constructor.name} failed, and will be retried: ${detail}`;
+  }
+
   private async run(): Promise<void> {
     const { tickMs = this.tickMs } = this.o;
+    const { log } = this.o;
+    const report = withoutRepeats((text) => (log?.warn ? log.warn(text) : console.error(text)));
     if (!this.looksAtStart) await this.pause(tickMs);
     while (!this.stopped) {
       const next = this.now() + tickMs;
-      await this.tick();
+      await this.tick().then(
+        () => report(),
+        (error: unknown) => report(this.failure(error)),
+      );
       await this.pause(next - this.now());
     }
   }

@@ -22,6 +22,21 @@ test("runs at the start, and then once per tick", async () => {
   await watch.stop();
 });
 
+test("a tick that throws is logged once, and the loop continues", async () => {
+  const warnings: string[] = [];
+  let third = (): void => undefined;
+  class Failing extends Counter {
+    override async tick(): Promise<void> {
+      if (++this.looks === 3) third();
+      throw new Error("a bug");
+    }
+  }
+  const watch = new Failing({ log: { warn: (text: unknown) => void warnings.push(String(text)) } });
+  await new Promise<void>((resolve) => ((third = resolve), watch.start()));
+  await watch.stop();
+  expect(warnings).toEqual(["Failing failed, and will be retried: a bug"]);
+});
+
 test("can wait one tick before its first run", async () => {
   const watch = new Patient({});
   watch.start();
