@@ -6,7 +6,7 @@ import type { StagedSecrets } from "../api/wire";
 import type { BackupTarget } from "../backups/target";
 import { canonicalJson } from "../cluster/canonical";
 import { pulsarFailover, pulsarHost } from "../cluster/queue";
-import type { ClusterSpec, PeerAddress } from "../cluster/spec";
+import type { ClusterSpec, ControlSpec, PeerAddress, WatchdogMode } from "../cluster/spec";
 import { etcdMembers } from "../etcd/client";
 import { EtcdAdapter } from "../etcd/adapter";
 import { Conflict } from "../util/errors";
@@ -286,6 +286,7 @@ export class Runtime {
     const { config, host, secrets, redactor, log } = this.o;
     const { http, files, milvus, docker } = host;
     const { components } = docker;
+    const control = (): ControlSpec => records.cached?.spec?.value.spec.control ?? spec.control;
     this.supervision = new Supervision({
       config,
       spec,
@@ -303,7 +304,7 @@ export class Runtime {
         // While this peer's MinIO is down, all its drives are offline. There is another alert for that.
         return own && own.uptime > 0 ? own.lost : undefined;
       },
-      control: () => records.cached?.spec?.value.spec.control ?? spec.control,
+      control,
       leader: () => this.leader()?.peer,
       backups: {
         backups: () => (this.stopped ? undefined : records.cached?.spec?.value.spec.backups),
@@ -322,7 +323,8 @@ export class Runtime {
     });
     this.supervision.start();
     const { clusterId } = config.identity;
-    this.silence = new Silence({ spec, clusterId, self: this.self, http, components, store, log });
+    const mode = (): WatchdogMode => control().watchdog;
+    this.silence = new Silence({ spec, clusterId, self: this.self, http, components, store, mode, log });
     this.silence.start();
     this.startSharedAddress();
     // Reads the records again: problems that were found earlier couldn't be reported yet.

@@ -1,5 +1,6 @@
 /** Two ways in which this peer's own member of etcd harms Milvus, although other members are healthy. */
 import { ETCD_METRICS_PORT } from "../../cluster/ports";
+import type { WatchdogMode } from "../../cluster/spec";
 import type { Http } from "../../util/http";
 import type { Log } from "../../util/log";
 import { messageOf, within } from "../../util/wait";
@@ -56,6 +57,8 @@ export interface StandstillOptions extends WatchOptions {
   readonly leads: () => Promise<boolean>;
   /** Kills that member, and starts it again. */
   readonly restartEtcd: () => Promise<void>;
+  /** @default "auto" */
+  readonly mode?: () => WatchdogMode;
   readonly log: Pick<Log, "warn">;
 }
 
@@ -93,8 +96,10 @@ export class Standstill extends Watch<StandstillOptions> {
   }
 
   private async restart(): Promise<void> {
-    const { restartEtcd, log } = this.o;
-    log.warn("this VM stood still, and another member leads etcd now: this peer's member restarts");
+    const { restartEtcd, mode, log } = this.o;
+    const why = "this VM stood still, and another member leads etcd now";
+    if (mode?.() === "monitor") return log.warn(`would restart etcd: ${why}`);
+    log.warn(`${why}: this peer's member restarts`);
     await restartEtcd().catch((error: unknown) =>
       log.warn(`etcd could not be restarted: ${messageOf(error)}`),
     );

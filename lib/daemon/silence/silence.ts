@@ -1,7 +1,7 @@
 import { hasEtcd } from "../../cluster/etcd";
 import { hostPort, peerOf } from "../../cluster/host";
 import { portsOf } from "../../cluster/ports";
-import type { ClusterSpec } from "../../cluster/spec";
+import type { ClusterSpec, WatchdogMode } from "../../cluster/spec";
 import type { Components } from "../../docker/interface";
 import type { Store } from "../../etcd/interface";
 import { etcdClientUrl } from "../../render";
@@ -28,6 +28,7 @@ export interface SilenceDeps {
   readonly http: Http;
   readonly store: Pick<Store, "get" | "range" | "revokeLease" | "leaseKeys" | "memberStatus">;
   readonly components: Pick<Components, "kill">;
+  readonly mode: () => WatchdogMode;
   readonly log: Log;
 }
 
@@ -36,7 +37,7 @@ export class Silence {
   private readonly peers: SilenceWatch;
   private readonly watches: readonly Watch[];
 
-  constructor({ spec, clusterId, self, http, store, components, log }: SilenceDeps) {
+  constructor({ spec, clusterId, self, http, store, components, mode, log }: SilenceDeps) {
     const own = peerOf(spec, self);
     const { leader, virtualIp } = keys(clusterId);
     const ports = barrierPorts(spec);
@@ -52,6 +53,7 @@ export class Silence {
     const standstill = new Standstill({
       leads: async () => (await store.memberStatus(etcdClientUrl(spec, own))).isLeader,
       restartEtcd: () => components.kill("etcd"),
+      mode,
       log,
     });
     // A slow or failed DNS lookup says nothing about a peer, so probes only use IP addresses.

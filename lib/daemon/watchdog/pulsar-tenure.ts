@@ -63,7 +63,8 @@ export class PulsarTenure extends Watch<PulsarTenureOptions> {
     this.lease = undefined;
   }
 
-  private holds(): boolean {
+  /** Whether this peer may start Pulsar now. */
+  holds(): boolean {
     return this.fence.holds(this.now());
   }
 

@@ -12,9 +12,11 @@ import { BACKUPS, BackupSchedule, DRILLS, type BackupScheduleOptions } from "../
 import type { DaemonConfig } from "../config";
 import { DiskWatch, lacksRoom } from "../disks/disk-watch";
 import type { RenderedFiles } from "../forming/step";
+import { Backoffs } from "./backoffs";
 import type { WatchdogFacts } from "./facts";
 import { missingElsewhere } from "./missing";
 import { PeerWatch } from "./peer-watch";
+import { PulsarTenure } from "./pulsar-tenure";
 import { pulsarWatches, type PulsarWatchesOptions } from "./pulsar-watch";
 import { BASE } from "./rules";
 import { ServiceWatch, type ServiceWatchOptions } from "./service-watch";
@@ -25,7 +27,7 @@ import { Watchdog } from "./watchdog";
 const PEER_MS = 5_000;
 
 export interface SupervisionOptions extends Omit<PulsarWatchesOptions, "self" | "submit" | "alerts"> {
-  readonly config: Pick<DaemonConfig, "identity" | "tls">;
+  readonly config: Pick<DaemonConfig, "identity" | "tls" | "runDir">;
   /** The current settings. */
   readonly control: () => ControlSpec;
   readonly components: Components;
@@ -74,12 +76,19 @@ export class Supervision {
     this.service = new ServiceWatch({ ...o, self: config.identity, changing, alerts });
     this.disks = new DiskWatch({ ...o, self, alerts });
     const sessions = { spec, address, store: o.store };
+    const pulsar = pulsarWatches({ ...o, self, submit: o.backups.submit, alerts });
+    const tenure = pulsar.find((watch) => watch instanceof PulsarTenure);
     this.watchdog = new Watchdog({
       ...o,
       node: self,
       alerts,
       list: () => listWithSessions(components, sessions),
       roles: this.roles,
+      backoffs: new Backoffs(config.runDir),
+      fenced: (service) =>
+        service === "pulsar" && tenure?.holds() === false
+          ? "is fenced: this peer doesn't hold its lease"
+          : undefined,
       mode: () => control().watchdog,
       missing: (allWell) => this.missing(allWell),
     });
@@ -91,7 +100,7 @@ export class Supervision {
       this.disks,
       this.peers,
       this.service,
-      ...pulsarWatches({ ...o, self, submit: o.backups.submit, alerts }),
+      ...pulsar,
       new BackupSchedule({ ...scheduled, duty: BACKUPS, next: drills }),
     ];
   }

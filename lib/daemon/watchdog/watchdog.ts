@@ -5,10 +5,11 @@ import { messageOf, within } from "../../util/wait";
 import { Watch, type WatchOptions } from "../../util/watch";
 import type { AlertSink } from "../alerts/alert";
 import type { StopRecord } from "../store/records";
+import type { Backoffs } from "./backoffs";
 import { decide, sentence, type Decision } from "./decide";
 import { EventFeed } from "./event-feed";
 import type { WatchdogFacts } from "./facts";
-import type { Past } from "./history";
+import { NO_PAST, type Past } from "./history";
 import type { MaintenanceMarks } from "./marks";
 import { LIMITS, type Limits } from "./rules";
 
@@ -25,6 +26,9 @@ export interface WatchdogOptions extends WatchOptions {
   /** Names of Milvus' roles, on whichever peer. */
   readonly roles: readonly string[];
   readonly marks: MaintenanceMarks;
+  /** Why a component must not be started, if that is so. @default - all may be started */
+  readonly fenced?: (service: string) => string | undefined;
+  readonly backoffs: Pick<Backoffs, "load" | "save">;
   readonly mode: () => WatchdogMode;
   /** Whether somebody has stopped the cluster. @default - nobody has */
   readonly stopped?: () => StopRecord | undefined;
@@ -43,6 +47,7 @@ export class Watchdog extends Watch<WatchdogOptions> {
   private readonly beganMs = this.now();
   private readonly feed = new EventFeed(this.o.components, this.o.log);
   private past: ReadonlyMap<string, Past> = new Map();
+  private hasLooked = false;
   private readonly busy = new Map<string, Promise<void>>();
   private readonly restarts = new Map<string, number>();
   private readonly info = withoutRepeats((found) => this.o.log.info(`watchdog: ${found}`));
@@ -83,6 +88,7 @@ export class Watchdog extends Watch<WatchdogOptions> {
     // The events come first, so that the list is never older than they are.
     const events = this.feed.take();
     const components = await this.list(events);
+    if (!this.hasLooked) await this.resumeBackoffs(components);
     const missing = await this.o.missing(allWell(components, events));
     const decisions = decide(this.past, {
       node,
@@ -99,6 +105,7 @@ export class Watchdog extends Watch<WatchdogOptions> {
     });
     if (!this.stopped) {
       this.past = new Map(decisions.map(({ service, past }) => [service, past]));
+      await this.saveBackoffs();
       for (const decision of decisions) this.carryOut(decision);
     }
     return sentence(decisions);
@@ -114,7 +121,26 @@ export class Watchdog extends Watch<WatchdogOptions> {
   }
 
   private whyLeaveAlone(service: string): string | undefined {
-    return this.o.marks.why(service) ?? (this.busy.has(service) ? "under way" : undefined);
+    const { marks, fenced } = this.o;
+    return marks.why(service) ?? fenced?.(service) ?? (this.busy.has(service) ? "under way" : undefined);
+  }
+
+  private async resumeBackoffs(components: readonly Component[]): Promise<void> {
+    this.hasLooked = true;
+    const services = await this.o.backoffs.load().catch((error: unknown) => (this.warn(error), []));
+    const waiting = components.filter((c) => c.health !== "healthy" || c.phase !== "running");
+    const resumed = waiting.filter(({ service }) => services.some((name) => name === service));
+    this.past = new Map(resumed.map(({ service }) => [service, { ...NO_PAST, seenUp: true, pausing: true }]));
+  }
+
+  private async saveBackoffs(): Promise<void> {
+    const services = [...this.past].flatMap(([service, { pausing }]) => (pausing ? [service] : []));
+    await this.o.backoffs.save(services).catch((error: unknown) => this.warn(error));
+  }
+
+  /** The watchdog must also work on a full disk. */
+  private warn(error: unknown): void {
+    this.o.log.warn(`watchdog: can't track crash backoffs: ${messageOf(error)}`);
   }
 
   private async list(events: readonly ComponentEvent[]): Promise<Component[]> {

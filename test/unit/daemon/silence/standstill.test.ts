@@ -3,12 +3,14 @@ import { Standstill } from "../../../../lib/daemon/silence/own-etcd";
 /** Looks at a member of etcd. Each step has the time since the last one, and whether the member believes that it leads. */
 async function restartsAfter(
   steps: readonly (readonly [pauseMs: number, leads: boolean])[],
+  mode: "auto" | "monitor" = "auto",
 ): Promise<number> {
   let nowMs = 0;
   let leads = false;
   let restarts = 0;
   const watch = new Standstill({
     now: () => nowMs,
+    mode: () => mode,
     leads: async () => leads,
     restartEtcd: async () => void (restarts += 1),
     log: { warn: () => undefined },
@@ -20,6 +22,15 @@ async function restartsAfter(
   }
   return restarts;
 }
+
+test("monitor mode restarts nothing", async () => {
+  const steps = [
+    [500, true],
+    [15_000, true],
+    [500, false],
+  ] as const;
+  expect([await restartsAfter(steps), await restartsAfter(steps, "monitor")]).toEqual([1, 0]);
+});
 
 test.each([
   [

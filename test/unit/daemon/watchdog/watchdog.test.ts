@@ -1,15 +1,18 @@
 import type { WatchdogMode } from "../../../../lib/cluster/spec";
 import { type Alert, alertLine } from "../../../../lib/daemon/alerts/alert";
 import { rolesIn } from "../../../../lib/cluster/roles";
+import { Backoffs } from "../../../../lib/daemon/watchdog/backoffs";
 import { MaintenanceMarks } from "../../../../lib/daemon/watchdog/marks";
 import { Watchdog } from "../../../../lib/daemon/watchdog/watchdog";
 import { eventually } from "../../../support/eventually";
-import { MemoryLog, specOf } from "../support";
+import { MemoryLog, specOf, temporaryDir } from "../support";
 import { FakeComponents } from "../../../../lib/docker/fake";
+
+const runDir = temporaryDir();
 
 /** A watchdog whose clock moves when the test says so. */
 class Bench {
-  readonly engine = new FakeComponents("etcd", "minio", "pulsar", "proxy");
+  fenced: string | undefined;
   readonly log = new MemoryLog();
   readonly alerts: string[] = [];
   readonly marks: MaintenanceMarks;
@@ -21,13 +24,15 @@ class Bench {
   nowMs = 0;
   readonly watchdog: Watchdog;
 
-  constructor() {
+  constructor(readonly engine = new FakeComponents("etcd", "minio", "pulsar", "proxy")) {
     this.marks = new MaintenanceMarks(() => this.nowMs);
     this.watchdog = new Watchdog({
       node: "peer-1",
       components: this.engine,
       roles: rolesIn(specOf("/data")).map(({ name }) => name),
       marks: this.marks,
+      fenced: (service) => (service === this.fenced ? "is fenced" : undefined),
+      backoffs: new Backoffs(runDir.path()),
       mode: () => this.mode,
       missing: async (allWell) => {
         await this.beforeMissing();
@@ -116,6 +121,36 @@ test("leaves components alone while a job has marked them", async () => {
   expect(bench.engine.asked).toEqual([]);
   await bench.ticks(4);
   expect(bench.engine.asked).toEqual(["restart proxy"]);
+});
+
+test("doesn't start a fenced component", async () => {
+  await bench.ticks(1);
+  bench.fenced = "pulsar";
+  bench.engine.exit("pulsar", 137, true);
+  expect(await bench.ticks(40)).toBe("pulsar: is fenced");
+  expect([bench.engine.asked, bench.alerts]).toEqual([[], []]);
+});
+
+test("the next watchdog ends a crash backoff, but leaves alone what an operator has stopped", async () => {
+  const { engine } = bench;
+  bench.watchdog.start();
+  await eventually("the watchdog follows events", 5_000, async () => engine.streams.length > 0, 10);
+  const crashes = async (): Promise<boolean> => {
+    if (engine.asked.includes("stop proxy")) return true;
+    engine.exit("proxy", 1);
+    engine.run("proxy");
+    await bench.ticks(1);
+    return engine.asked.includes("stop proxy");
+  };
+  await eventually("the proxy is in backoff", 5_000, crashes, 10);
+  await bench.watchdog.stop();
+  engine.stopByHand("proxy");
+  engine.stopByHand("pulsar");
+  engine.asked.length = 0;
+
+  bench = new Bench(engine);
+  await bench.ticks(40);
+  expect(engine.asked).toEqual(["start proxy"]);
 });
 
 test("logs an action that fails, and tries again", async () => {
