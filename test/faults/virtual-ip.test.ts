@@ -3,6 +3,7 @@
  * automatic retries, and two peers never have the address at the same time.
  */
 import type { Lab, Vm } from "../../lab";
+import { accepts } from "../../lib/daemon/virtual-ip/holder";
 import { AddressWatch } from "../support/address-watch";
 import type { Variation } from "../support/deployment";
 import { eventually } from "../support/eventually";
@@ -42,6 +43,12 @@ test("clients connect to it", async () => {
   expect(status).toMatch(new RegExp(`virtual IP +${address}, now on peer-\\d`));
 });
 
+test("its forwarding rules are deleted on all peers, as by a reload of the hosts' firewalls", async () => {
+  await Promise.all([1, 2, 3].map((n) => onPeer(lab, n, "nft delete table ip milvus_onprem_virtual_ip")));
+  await eventually("it accepts connections", 10_000, () => accepts(address, 19537), 200);
+});
+
+// The peer that takes over has lost its rules in the previous test.
 test("its peer loses power", async () => {
   await survived({ away: (vm) => lab.kill(vm), back: (vm) => lab.start(vm) });
 });

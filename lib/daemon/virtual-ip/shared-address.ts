@@ -17,6 +17,7 @@ import { Election } from "../election/election";
 import { endLease } from "../silence/leases";
 import { keys } from "../store/keys";
 import type { MaintenanceMarks } from "../watchdog/marks";
+import { Forwarding } from "./forwarding";
 import { accepts, Comparison, Holder, LoadBalancerCheck } from "./holder";
 import { HostAddress } from "./host-address";
 
@@ -115,7 +116,14 @@ export class SharedAddress {
     }).catch(() => undefined);
     if (this.closing.signal.aborted) return;
     const { store, hearsMost, alerts, log } = this.o;
-    const loadBalancer = new LoadBalancerCheck(() => accepts(own, port));
+    const forwarding = new Forwarding({
+      holds: () => this.holder?.holds ?? false,
+      acceptsAtOwn: () => accepts(own, port),
+      acceptsAtVirtual: () => accepts(this.ip.address, port),
+      restore: () => this.host.prepare(port, own),
+      log,
+    });
+    const loadBalancer = new LoadBalancerCheck(() => forwarding.accepts());
     this.holder = new Holder({
       address: this.host,
       hearsMost,
