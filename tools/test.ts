@@ -46,6 +46,7 @@ const SHARING = [
   "test/faults/silence",
   "test/faults/virtual-ip",
   "test/faults/control",
+  "test/faults/root-password",
   "test/lab/drives",
   "test/lab/firewall",
   // Must be last: for a minute after it, daemons answer 429 instead of 401.
@@ -65,6 +66,7 @@ const RARE = [
   "test/services/rescue",
   "test/faults/apply",
   "test/faults/control",
+  "test/faults/root-password",
   "test/lab/change",
   "test/lab/election",
   "test/lab/no-registry",

@@ -272,6 +272,8 @@ export interface PeerStatus {
   drives?: LostDrive[];
   /** Why its daemon can't load the firewall; absent if the rules match the spec. */
   firewallError?: string;
+  /** Why its daemon has been unable for a minute to check whether clients can read and write. */
+  probeError?: string;
   /** Why it didn't answer. */
   error?: string;
 }

@@ -174,7 +174,7 @@ export class View implements ClusterActions {
       stopped,
       waitingFor,
       local: async () => {
-        const { disks, service } = runtime?.facts ?? {};
+        const { disks, service, probeError } = runtime?.facts ?? {};
         const status = await localStatus({
           identity,
           state,
@@ -183,6 +183,7 @@ export class View implements ClusterActions {
           adapters: runtime?.adapters,
           drives: runtime?.drives.own,
           disks,
+          probeError,
           firewallError: runtime?.adapters.firewall.problem,
           stopped,
         });

@@ -64,6 +64,7 @@ test("status and an alert report rules that can't be loaded, and the daemon rest
       "degraded",
       [false, false, true],
     ]);
+    expect(await onPeer(lab, 1, "milvus-onprem status || :")).toMatch(/^firewall +not loaded on peer-3: /m);
     const { output } = await deployment.plan();
     expect(output).toContain("The firewall of cluster vectors is not loaded on every peer");
     expect(output).toContain("CVE-2026-26190");

@@ -97,7 +97,7 @@ export function statusText(reply: StatusReply): string {
     ["endpoints", endpoints.join(", ") || "none"],
     ...(capacity ? [["capacity", capacityText(capacity)] as const] : []),
     ...diskLines(peers).map((line, i) => [i === 0 ? "disks" : "", line] as const),
-    ...firewallFacts(peers),
+    ...errorFacts(peers),
     ...certificateFact(peers),
     ...resilience.map((line, i) => [i === 0 ? "survives" : "", line] as const),
   ]);
@@ -108,9 +108,11 @@ function virtualIpText({ address, peer }: NonNullable<StatusReply["virtualIp"]>)
   return `${parseVirtualIp(address).address}, ${peer === undefined ? "which no peer has now" : `now on ${peer}`}`;
 }
 
-function firewallFacts(peers: readonly PeerStatus[]): (readonly [string, string])[] {
-  const failed = peers.filter(({ firewallError }) => firewallError !== undefined);
-  return failed.map(({ name, firewallError }) => ["firewall", `not loaded on ${name}: ${firewallError}`]);
+function errorFacts(peers: readonly PeerStatus[]): (readonly [string, string])[] {
+  return peers.flatMap(({ name, firewallError, probeError }) => [
+    ...(firewallError ? [["firewall", `not loaded on ${name}: ${firewallError}`] as const] : []),
+    ...(probeError ? [["probe", `can't run on ${name}: ${probeError}`] as const] : []),
+  ]);
 }
 
 /** When the first certificate expires, and on which peer. */

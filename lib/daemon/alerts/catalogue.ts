@@ -228,6 +228,27 @@ export function scheduledMade(what: Scheduled, { name, job }: { name: string; jo
   };
 }
 
+export function probeDown(node: string, downMs: number, reason: string): Alert {
+  return {
+    name: "PROBE_DOWN_ALERT",
+    severity: "warning",
+    fields: { node, down_for: seconds(downMs), reason },
+    summary: `${node} cannot check whether clients can read and write: ${reason}`,
+    sinceMs: downMs,
+  };
+}
+
+export function probeUp(node: string, wasDownMs: number): Alert {
+  return {
+    name: "PROBE_UP_ALERT",
+    severity: "info",
+    fields: { node, was_down: seconds(wasDownMs) },
+    summary: `the probe of ${node} is no longer failing after ${seconds(wasDownMs)}`,
+    sinceMs: wasDownMs,
+    resolves: "PROBE_DOWN_ALERT",
+  };
+}
+
 export function firewallDown(node: string, downMs: number, reason: string): Alert {
   return {
     name: "FIREWALL_DOWN_ALERT",

@@ -158,6 +158,10 @@ const peer = z
       .describe("whether clients can read and write through its load balancer; absent while that is unknown"),
     disks: z.array(disk).optional().describe("disks that hold its data"),
     drives: z.array(drive).optional().describe("its drives that MinIO can't count on"),
+    probeError: z
+      .string()
+      .optional()
+      .describe("why its daemon can't check whether clients can read and write"),
     firewallError: z.string().optional().describe("why its daemon can't load the firewall"),
     error: z.string().optional().describe("why it could not be asked"),
   })

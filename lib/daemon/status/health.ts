@@ -38,6 +38,7 @@ function isHealthy(peer: PeerStatus): boolean {
     peer.state === "member" &&
     peer.error === undefined &&
     peer.firewallError === undefined &&
+    peer.probeError === undefined &&
     peer.components.length > 0 &&
     peer.components.every((c) => c.health === "healthy" && !lacksDrives(c.detail)) &&
     !peer.disks?.some(({ state }) => state === "full") &&

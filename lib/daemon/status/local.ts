@@ -28,6 +28,7 @@ export interface LocalView {
   /** Those that hold data of this peer. */
   readonly disks?: readonly Disk[];
   readonly firewallError?: string;
+  readonly probeError?: string;
 }
 
 /** Short, so that this peer answers within the deadline of the peer that asks for its status. */
@@ -35,7 +36,7 @@ const PROBE_MS = 1_200;
 
 /** The status of this peer: its containers, and what the components answer. Never throws. */
 export async function localStatus(view: LocalView): Promise<PeerStatus> {
-  const { identity, state, daemonVersion, certificatesEnd, disks, drives, firewallError } = view;
+  const { identity, state, daemonVersion, certificatesEnd, disks, drives, firewallError, probeError } = view;
   const base = {
     name: identity.name,
     address: identity.address,
@@ -44,6 +45,7 @@ export async function localStatus(view: LocalView): Promise<PeerStatus> {
     daemonVersion,
     certificatesEnd,
     ...(firewallError === undefined ? {} : { firewallError }),
+    ...(probeError === undefined ? {} : { probeError }),
     ...(disks ? { disks: [...disks] } : {}),
     ...(drives && drives.lost.length > 0 ? { drives: [...drives.lost] } : {}),
   };

@@ -12,6 +12,8 @@ export interface WatchdogFacts {
   readonly disks: readonly Disk[];
   /** Undefined while it isn't known: the cluster is stopped, or this daemon has just started. */
   readonly service?: ServiceFacts;
+  /** Why `service` has been unknown for a minute. */
+  readonly probeError?: string;
 }
 
 /** Whether clients can read and write through this peer's load balancer, according to the probes. */

@@ -3,17 +3,17 @@ import type { PeerIdentity } from "../../cluster/identity";
 import type { ClusterSpec } from "../../cluster/spec";
 import type { Milvus } from "../../milvus/interface";
 import { Probe, type Findings, type Login, type ProbeResult } from "../../milvus/probe";
-import type { Log } from "../../util/log";
 import { messageOf } from "../../util/wait";
 import { Watch, type WatchOptions } from "../../util/watch";
 import type { Alert, AlertSink } from "../alerts/alert";
-import { serviceDown, serviceUp, type Operation } from "../alerts/catalogue";
+import { probeDown, probeUp, serviceDown, serviceUp, type Operation } from "../alerts/catalogue";
+import { type Problem, Problems } from "../alerts/problems";
 import type { StoredSecrets } from "../identity/secrets";
 import type { StopRecord } from "../store/records";
 import type { ServiceFacts } from "./facts";
 
-/** If probes have no clear result for a minute, the log says why. Shorter gaps are normal. */
-const UNCLEAR_TICKS = 12;
+/** Shorter gaps between conclusive probes are normal, for example while a password is rotated. */
+const INCONCLUSIVE_MS = 60_000;
 
 export interface ServiceWatchOptions extends WatchOptions {
   readonly spec: ClusterSpec;
@@ -28,7 +28,6 @@ export interface ServiceWatchOptions extends WatchOptions {
     readonly past: ServicePast;
   };
   readonly alerts: AlertSink;
-  readonly log: Pick<Log, "warn">;
 }
 
 /** Tries again and again whether clients can read and write through this peer's load balancer. */
@@ -38,10 +37,15 @@ export class ServiceWatch extends Watch<ServiceWatchOptions> {
     milvus: this.o.service.milvus,
     logins: () => this.logins(),
   });
-  private unclear = 0;
 
   get facts(): ServiceFacts | undefined {
     return serviceFacts(this.o.service.past, this.now());
+  }
+
+  /** Why the probe has been inconclusive for a minute, if it has. */
+  get probeError(): string | undefined {
+    const { inconclusive } = this.o.service.past;
+    return inconclusive?.problems.isReported(this.o.self.name) ? inconclusive.reason : undefined;
   }
 
   async tick(): Promise<void> {
@@ -49,7 +53,9 @@ export class ServiceWatch extends Watch<ServiceWatchOptions> {
     if (stopped()) this.probe.close();
     const found = stopped() ? undefined : await this.tryService();
     if (this.stopped) return;
-    const findings = stopped() ? undefined : found;
+    const result = stopped() ? undefined : found;
+    this.noteInconclusive(result && "unclear" in result ? result.unclear : undefined);
+    const findings = result && "findings" in result ? result.findings : undefined;
     const now = { ms: this.now(), at: new Date().toISOString() };
     const alert = judge(service.past, self.name, findings, now);
     if (alert) alerts.raise(alert);
@@ -60,16 +66,22 @@ export class ServiceWatch extends Watch<ServiceWatchOptions> {
     this.probe.close();
   }
 
-  /** Undefined if it says nothing about clients. */
-  private async tryService(): Promise<Findings | undefined> {
-    const result = await this.probe
-      .run()
-      .catch((error: unknown): ProbeResult => ({ unclear: messageOf(error) }));
-    this.unclear = "unclear" in result ? this.unclear + 1 : 0;
-    if ("findings" in result) return result.findings;
-    if (this.unclear === UNCLEAR_TICKS)
-      this.o.log.warn(`status can't say whether clients can read and write: ${result.unclear}`);
-    return undefined;
+  private tryService(): Promise<ProbeResult> {
+    return this.probe.run().catch((error: unknown): ProbeResult => ({ unclear: messageOf(error) }));
+  }
+
+  private noteInconclusive(reason: string | undefined): void {
+    const { self, service, alerts } = this.o;
+    const past = (service.past.inconclusive ??= { problems: new Problems() });
+    past.reason = reason;
+    const problem = (why: string): Problem => ({
+      key: self.name,
+      patienceMs: INCONCLUSIVE_MS,
+      begins: (ms) => probeDown(self.name, ms, why),
+      ends: (ms) => probeUp(self.name, ms),
+    });
+    const found = reason === undefined ? [] : [problem(reason)];
+    for (const alert of past.problems.update(found, this.now())) alerts.raise(alert);
   }
 
   private async logins(): Promise<Login[]> {
@@ -119,6 +131,8 @@ interface OperationPast {
 export interface ServicePast {
   /** Undefined until a probe has found out something about clients. */
   operations?: Readonly<Record<Operation, OperationPast>>;
+  /** `reason`: why the last probe said nothing about clients, if it didn't. */
+  inconclusive?: { readonly problems: Problems; reason?: string };
   /** An alert that is not over. */
   announced?: { readonly cannot: readonly Operation[]; readonly sinceMs: number };
 }

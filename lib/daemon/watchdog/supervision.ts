@@ -111,6 +111,7 @@ export class Supervision {
       peersDown: this.peers.down,
       disks: this.disks.disks,
       service: this.service.facts,
+      probeError: this.service.probeError,
     };
   }
 

@@ -97,6 +97,7 @@ async function lookAtCluster(
       `${thin}. See milvus-onprem status.`,
     );
   warnOpenPorts(c, found.spec, status);
+  warnFailingProbe(c, found.spec, status);
   const { state, missed } = follow(c.state, found.spec);
   if (missed.length > 0) warnMissed(c, found, missed);
   const silent = sessions.filter(({ name }) => !seen || seen.missing.some(({ peer }) => peer === name));
@@ -171,6 +172,17 @@ function warnOpenPorts({ diagnostics }: Context, spec: ClusterSpec, { peers }: S
     "Anybody who can reach these peers may be able to read and delete all data. See docs/hardening.md.";
   const lines = [...failed, effect, ...exposed.map(({ message }) => message.replace(/ To close them.*/, ""))];
   diagnostics.warning(`The firewall of cluster ${spec.name} is not loaded on every peer`, lines.join("\n"));
+}
+
+/** The usual cause is drift: somebody has changed root's password in Milvus. */
+function warnFailingProbe({ diagnostics }: Context, spec: ClusterSpec, { peers }: StatusReply): void {
+  const failed = peers.flatMap(({ name, probeError: why }) => (why === undefined ? [] : [`${name}: ${why}`]));
+  if (failed.length === 0) return;
+  const advice = "Backups and changes may fail too. See PROBE_DOWN_ALERT in docs/alerts.md.";
+  diagnostics.warning(
+    `The daemons of cluster ${spec.name} can't probe Milvus`,
+    [...failed, advice].join("\n"),
+  );
 }
 
 function warnMissed(

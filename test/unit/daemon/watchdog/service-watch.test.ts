@@ -3,7 +3,7 @@ import { alertLine } from "../../../../lib/daemon/alerts/alert";
 import type { StopRecord } from "../../../../lib/daemon/store/records";
 import { loginsOf, ServiceWatch, type ServicePast } from "../../../../lib/daemon/watchdog/service-watch";
 import { FakeMilvus } from "../../../../lib/milvus/fake";
-import { identityOf, MemoryLog, SECRETS, specOf } from "../support";
+import { identityOf, SECRETS, specOf } from "../support";
 
 const spec = specOf("/data");
 const ADDRESS = "198.18.0.11:19537";
@@ -12,15 +12,14 @@ const ADDRESS = "198.18.0.11:19537";
 class World {
   readonly milvus = new FakeMilvus(SECRETS.milvusRootPassword);
   readonly said: string[] = [];
-  readonly log = new MemoryLog();
   stopped: StopRecord | undefined;
   changing: ClusterSpec | undefined;
 
-  watch(past: ServicePast = {}): ServiceWatch {
+  watch(past: ServicePast = {}, now?: () => number): ServiceWatch {
     return new ServiceWatch({
+      now,
       spec,
       self: identityOf("/data"),
-      log: this.log.log,
       stopped: () => this.stopped,
       changing: () => this.changing,
       service: { milvus: this.milvus, secrets: async () => ({ cluster: SECRETS }), past },
@@ -77,12 +76,24 @@ test("a probe that was running when the cluster was stopped doesn't count", asyn
   expect(watch.facts).toBeUndefined();
 });
 
-test("if probes have no clear result for a minute, the log says why, once", async () => {
+test("if probes are inconclusive for a minute, an alert says why, and the next watch resolves it", async () => {
   const world = new World();
+  const past: ServicePast = {};
+  let nowMs = 0;
+  const first = world.watch(past, () => nowMs);
   world.milvus.rootPassword = "changed by hand";
-  await ticks(world.watch(), 30);
-  expect(world.log.lines).toEqual([expect.stringContaining("Milvus refuses root's password")]);
-  expect(world.said).toEqual([]);
+  for (; nowMs < 60_000; nowMs += 5_000) await first.tick();
+  expect([world.said, first.probeError]).toEqual([[], undefined]);
+  for (; nowMs < 120_000; nowMs += 5_000) await first.tick();
+  expect(first.probeError).toBe("Milvus refuses root's password");
+  const second = world.watch(past, () => nowMs);
+  world.milvus.rootPassword = SECRETS.milvusRootPassword;
+  await ticks(second, 3);
+  expect(second.probeError).toBeUndefined();
+  expect(world.said).toEqual([
+    `PROBE_DOWN_ALERT node=peer-1 down_for=60s reason="Milvus refuses root's password"`,
+    "PROBE_UP_ALERT node=peer-1 was_down=120s",
+  ]);
 });
 
 test("while a change replaces the port, the new one is tried, too", async () => {
