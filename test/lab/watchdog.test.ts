@@ -99,6 +99,7 @@ async function watch(settled = true): Promise<void> {
     components: new DockerAdapter({ project: PROJECT }).components,
     roles: rolesIn(specOf("/data")).map(({ name }) => name),
     marks: new MaintenanceMarks(),
+    backoffs: { load: async () => [], save: async () => undefined },
     mode: () => "auto",
     missing: async () => new Map(),
     limits: QUICK,
