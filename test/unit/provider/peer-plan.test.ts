@@ -94,7 +94,9 @@ describe("refuses to give a VM to another peer in one change", () => {
 
   test("if another peer gets the old address", async () => {
     const change = { address: "198.18.0.14", reachability: ["198.18.0.11:2380"] };
-    refused((await plan(change, { member: true })).errors, "another peer gets 198.18.0.11");
+    const { errors } = await plan(change, { member: true });
+    refused(errors, "another peer gets 198.18.0.11");
+    expect(JSON.stringify(errors)).toContain("the names have shifted: give each Peer a fixed id");
   });
 
   test("but accepts the address of a peer that has left since then, according to the VM", async () => {

@@ -130,7 +130,8 @@ function refuseTaken(c: PeerPlan, prior: PeerModel): void {
   c.diagnostics.error(
     `Cannot change address of ${prior.name}`,
     `${reason}, and a VM can't go from one peer to another in one change. Put address back to "${prior.address}". To use a VM for another ` +
-      "peer, first remove the peer that has it, and apply that.",
+      "peer, first remove the peer that has it, and apply that. If you have removed a VM from a list, and the peers' names come from " +
+      "their positions, the names have shifted: give each Peer a fixed id, the one that it has now.",
     ["address"],
   );
 }
