@@ -1,6 +1,7 @@
 import { statfs } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import type Dockerode from "dockerode";
 import { hasStatus } from "./client";
 import type { ImageOnHost, Images, RegistryAuth } from "./interface";
@@ -10,6 +11,13 @@ const NO_TAG = /^<none>/;
 const UNPACK_FAILED = /Error unpacking image (\S+): .*/;
 /** An option of the engine that the client's types do not know. */
 const WITH_SHARED_SIZE = { all: false, "shared-size": true };
+
+/** The fields of a name's line in /etc/passwd or /etc/group; none if there is no such line. The file comes in a tar archive, between NULs. */
+async function entryIn(container: Dockerode.Container, path: string, name: string): Promise<string[]> {
+  const archive = await container.getArchive({ path }).then(text, () => "");
+  const entries = archive.split(/[\n\0]+/).map((line) => line.split(":"));
+  return entries.find((fields) => fields.length > 3 && fields[0] === name) ?? [];
+}
 
 export class DockerImages implements Images {
   constructor(private readonly docker: Dockerode) {}
@@ -37,7 +45,17 @@ export class DockerImages implements Images {
   }
 
   async user(reference: string): Promise<string> {
-    return (await this.docker.getImage(reference).inspect()).Config.User ?? "";
+    const given = (await this.docker.getImage(reference).inspect()).Config.User ?? "";
+    if (/^(root|\d*(:\d+)?)$/.test(given)) return given;
+    const [user = "", group] = given.split(":");
+    const container = await this.docker.createContainer({ Image: reference, Cmd: ["never-started"] });
+    try {
+      const [, , uid = user, own = "0"] = await entryIn(container, "/etc/passwd", user);
+      const [, , gid = group ?? own] = group ? await entryIn(container, "/etc/group", group) : [];
+      return `${uid}:${gid}`;
+    } finally {
+      await container.remove({ v: true });
+    }
   }
 
   async pull(

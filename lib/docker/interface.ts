@@ -108,7 +108,7 @@ export interface Images {
   id(reference: string): Promise<string | undefined>;
   /** Size of an image; undefined if the host does not have it. */
   bytes(reference: string): Promise<number | undefined>;
-  /** USER of an image as it was built, "" for root. */
+  /** USER of an image, "" for root. Names are resolved to numbers if the image has them. */
   user(reference: string): Promise<string>;
   /** `onProgress` gets short lines such as "12 of 40 MiB". */
   pull(

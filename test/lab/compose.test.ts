@@ -18,7 +18,11 @@ const SLOW = "trap 'sleep 8; exit 0' TERM; sleep infinity & wait";
 
 const folder = mkdtempSync(join(tmpdir(), "compose-test-"));
 const file = join(folder, "docker-compose.yml");
-const { compose, components } = new DockerAdapter({ renderDir: folder, project: PROJECT, clientDir: folder });
+const { compose, components, images } = new DockerAdapter({
+  renderDir: folder,
+  project: PROJECT,
+  clientDir: folder,
+});
 const { signal } = new AbortController();
 
 beforeAll(async () => {
@@ -64,6 +68,23 @@ test("Docker restarts a crashed container that has reloaded before, also if its 
   await logged("started reloaded");
   process.kill(Number(await docker("inspect", "--format", "{{.State.Pid}}", NAME)), "SIGUSR1");
   await logged("started reloaded started");
+});
+
+test.each([
+  ["www-data", "33:33"],
+  ["root:mail", "0:8"],
+  ["1000:mail", "1000:8"],
+  ["1000", "1000"],
+  ["unknown", "unknown:0"],
+])("the user of an image with USER %s is %s", async (user, numbers) => {
+  const source = await docker("create", imageOf(base), "true");
+  const image = await docker("commit", "--change", `USER ${user}`, source);
+  try {
+    expect(await images.user(image)).toBe(numbers);
+  } finally {
+    await docker("rm", source);
+    await docker("rmi", image);
+  }
 });
 
 /** This machine has no compose, so the test uses the one in the daemon's image. */

@@ -54,11 +54,10 @@ export async function makeDataDirs(
   }
 }
 
-/** The images of this release run as root or as a number. A name would have to be looked up inside the image. */
 function ownerOf(user: string, image: string): [number, number] {
   const [uid = "", gid = "0"] = (user === "" || user === "root" ? "0:0" : user).split(":");
   if (/^\d+$/.test(uid) && /^\d+$/.test(gid)) return [Number(uid), Number(gid)];
   throw new Error(
-    `image ${image} runs as user "${user}", whose number is only known inside the image: use an image with a numeric USER`,
+    `image ${image} runs as user "${user}", which is not in its /etc/passwd or /etc/group: use an image with a numeric USER`,
   );
 }
