@@ -129,7 +129,9 @@ test("destroying a cluster leaves nothing on its VMs, with or without their daem
   expect(errorsOf(await workspace.apply())).toBe("");
   fake.vm(2).remove("containers/milvus-onprem");
   joins(fake.vm(3));
+  fake.vm(1).write("nft-table");
   expect((await workspace.terraform(["destroy", "-auto-approve"])).output).toContain("5 destroyed");
+  expect(fake.vm(1).has("nft-table")).toBe(false);
   expect(fake.vm(3).services).toEqual([]);
   for (const n of [1, 2, 4]) {
     expect(fake.vm(n).services).toEqual([]);

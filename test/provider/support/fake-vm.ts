@@ -30,6 +30,8 @@ case "$1 $2" in
       *Config.Labels*) echo "$id $label $running" ;;
       *) echo "$id $running" ;;
     esac ;;
+  "run --rm")
+    case "$*" in *"--entrypoint nft "*" delete table "*) rm -f "$VM/nft-table" ;; *) exit 1 ;; esac ;;
   "run "*)
     label=none
     for word; do

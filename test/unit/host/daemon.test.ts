@@ -185,6 +185,19 @@ describe("cleanHost", () => {
     expect(readFileSync(at("data/etcd/member/db"), "utf8")).toBe("data");
   });
 
+  test("fails until the firewall is removed, also when the daemon's container is gone by then", async () => {
+    await used();
+    mkdirSync(at("etc/milvus-onprem/rendered"));
+    writeFileSync(at("etc/milvus-onprem/rendered/nftables.conf"), "");
+    const clean = (): Promise<void> => cleanHost(local.host, { deleteData: false, dataRoot: at("data") });
+    writeFileSync(at("nft-error"), "Segmentation fault");
+    await expect(clean()).rejects.toThrow("cannot remove the firewall: Segmentation fault");
+    await expect(clean()).rejects.toThrow("cannot remove the firewall: Segmentation fault");
+    writeFileSync(at("nft-error"), "Error: Could not process rule: No such file or directory");
+    await clean();
+    expect(existsSync(at("etc/milvus-onprem"))).toBe(false);
+  });
+
   test("deletes the data on request, even if an earlier run has kept it, and can be repeated", async () => {
     await used();
     await cleanHost(local.host, { deleteData: false, dataRoot: at("data") });

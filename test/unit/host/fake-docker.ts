@@ -25,6 +25,7 @@ case "$1 $2" in
   "version "*) echo "27.0.0 " ;;
   "info "*) cat "$DIR/engine-proxy" 2>/dev/null ;;
   "inspect "*) case "$*" in *milvus-onprem.build*) cat "$DIR/$3-build" 2>/dev/null; exit ;; esac; cat "$DIR/container" 2>/dev/null ;;
+  "run --rm") [ ! -e "$DIR/nft-error" ] || { cat "$DIR/nft-error" >&2; exit 1; } ;;
   "run "*) case "$*" in *"--name milvus-onprem-keeper "*) exit ;; esac
     for a; do case $a in milvus-onprem.arguments=*) label=\${a#*=} ;; esac; done
     for a; do [ "$a" != daemon ] || break; image=$a; done
