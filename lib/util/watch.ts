@@ -61,8 +61,7 @@ export abstract class Watch<O extends WatchOptions = WatchOptions> {
   }
 
   private async run(): Promise<void> {
-    const { tickMs = this.tickMs } = this.o;
-    const { log } = this.o;
+    const { tickMs = this.tickMs, log } = this.o;
     const report = withoutRepeats((text) => (log?.warn ? log.warn(text) : process.stderr.write(`${text}\n`)));
     if (!this.looksAtStart) await this.pause(tickMs);
     while (!this.stopped) {

@@ -97,9 +97,9 @@ export class Standstill extends Watch<StandstillOptions> {
 
   private async restart(): Promise<void> {
     const { restartEtcd, mode, log } = this.o;
-    const why = "this VM stood still, and another member leads etcd now";
+    const why = "VM pause detected and etcd leadership lost";
     if (mode?.() === "monitor") return log.warn(`would restart etcd: ${why}`);
-    log.warn(`${why}: this peer's member restarts`);
+    log.warn(`${why}; restarting the local etcd member`);
     await restartEtcd().catch((error: unknown) =>
       log.warn(`etcd could not be restarted: ${messageOf(error)}`),
     );

@@ -24,8 +24,8 @@ export interface SilenceOptions extends WatchOptions {
   readonly answers: (peer: PeerAddress, before: Standing) => Promise<boolean | undefined>;
   /** How many milliseconds ago another peer heard the others; rejects when it does not answer in time. */
   readonly heardBy: (peer: PeerAddress) => Promise<Readonly<Record<string, number>>>;
-  /** IP addresses of a peer. */
-  readonly resolve: (peer: PeerAddress) => Promise<readonly string[]>;
+  /** Last known IP addresses of a peer. */
+  readonly resolve: (peer: PeerAddress) => readonly string[];
   readonly block: (blocked: Blocked) => Promise<void>;
   /** Ends what a peer holds in etcd for Milvus' roles and the virtual IP, so that others take over at once. */
   readonly endSessions: (peer: PeerAddress) => Promise<void>;
@@ -119,7 +119,7 @@ export class SilenceWatch extends Watch<SilenceOptions> {
   }
 
   /** If another peer still hears it, only the link between it and this peer is broken. */
-  private async isHeardElsewhere(peer: PeerAddress): Promise<boolean> {
+  private async isSeenByOthers(peer: PeerAddress): Promise<boolean> {
     const { peers, heardBy } = this.o;
     const others = peers.filter(({ name }) => this.missed(name) === 0);
     const ages = await Promise.all(
@@ -130,8 +130,8 @@ export class SilenceWatch extends Watch<SilenceOptions> {
 
   private async suspect(peer: PeerAddress): Promise<void> {
     const { resolve, log } = this.o;
-    if (await this.isHeardElsewhere(peer)) return;
-    this.silent.set(peer.name, { addresses: await resolve(peer).catch(() => []), sessions: "open" });
+    if (await this.isSeenByOthers(peer)) return;
+    this.silent.set(peer.name, { addresses: resolve(peer), sessions: "open" });
     log.warn(
       `${peer.name} (${peer.address}) does not answer any peer: connections to it are reset until it does`,
     );
@@ -164,7 +164,7 @@ export class SilenceWatch extends Watch<SilenceOptions> {
     if (!found || found.sessions === "ended" || !this.hearsMost()) return;
     const isRetry = found.sessions === "retry";
     found.sessions = "ended";
-    if (isRetry && (await this.isHeardElsewhere(peer))) return void this.silent.delete(peer.name);
+    if (isRetry && (await this.isSeenByOthers(peer))) return void this.silent.delete(peer.name);
     if (this.silent.get(peer.name) !== found) return;
     // Without a quorum of etcd, for example while it elects a leader, the next look tries again.
     await this.o.endSessions(peer).catch(() => (found.sessions = "retry"));

@@ -66,7 +66,7 @@ export class Silence {
         const url = `https://${hostPort(address, spec.ports.daemon)}${HEARD_PATH}`;
         return JSON.parse((await http.get(url, ASK_MS)).body) as Record<string, number>;
       },
-      resolve: async ({ address }) => addresses.lastKnown(address),
+      resolve: ({ address }) => addresses.lastKnown(address),
       block: (blocked) => blockConnections(ports, blocked),
       endSessions: async ({ name, address }) => {
         await Promise.all([endSessions(store, address), endLease(store, virtualIp, name)]);

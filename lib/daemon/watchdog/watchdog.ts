@@ -47,7 +47,7 @@ export class Watchdog extends Watch<WatchdogOptions> {
   private readonly beganMs = this.now();
   private readonly feed = new EventFeed(this.o.components, this.o.log);
   private past: ReadonlyMap<string, Past> = new Map();
-  private hasLooked = false;
+  private hasResumedBackoffs = false;
   private readonly busy = new Map<string, Promise<void>>();
   private readonly restarts = new Map<string, number>();
   private readonly info = withoutRepeats((found) => this.o.log.info(`watchdog: ${found}`));
@@ -88,7 +88,7 @@ export class Watchdog extends Watch<WatchdogOptions> {
     // The events come first, so that the list is never older than they are.
     const events = this.feed.take();
     const components = await this.list(events);
-    if (!this.hasLooked) await this.resumeBackoffs(components);
+    if (!this.hasResumedBackoffs) await this.resumeBackoffs(components);
     const missing = await this.o.missing(allWell(components, events));
     const decisions = decide(this.past, {
       node,
@@ -126,10 +126,10 @@ export class Watchdog extends Watch<WatchdogOptions> {
   }
 
   private async resumeBackoffs(components: readonly Component[]): Promise<void> {
-    this.hasLooked = true;
-    const services = await this.o.backoffs.load().catch((error: unknown) => (this.warn(error), []));
+    this.hasResumedBackoffs = true;
+    const services: string[] = await this.o.backoffs.load().catch((error: unknown) => (this.warn(error), []));
     const waiting = components.filter((c) => c.health !== "healthy" || c.phase !== "running");
-    const resumed = waiting.filter(({ service }) => services.some((name) => name === service));
+    const resumed = waiting.filter(({ service }) => services.includes(service));
     this.past = new Map(resumed.map(({ service }) => [service, { ...NO_PAST, seenUp: true, pausing: true }]));
   }
 

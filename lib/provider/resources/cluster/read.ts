@@ -163,9 +163,7 @@ async function loadedNow(sessions: readonly PeerSession[]): Promise<readonly Loa
 
 /** A plan leaves out the vulnerabilities that the firewall covers, so they are listed here if a peer hasn't loaded it. */
 function warnOpenPorts({ diagnostics }: Context, spec: ClusterSpec, { peers }: StatusReply): void {
-  const failed = peers.flatMap(({ name, firewallError: why }) =>
-    why === undefined ? [] : [`${name}: ${why}`],
-  );
+  const failed = peerErrors(peers, "firewallError");
   if (failed.length === 0) return;
   const exposed = knownHoles({ ...spec, security: { ...spec.security, internalPorts: "open" } }, spec);
   const effect =
@@ -176,13 +174,17 @@ function warnOpenPorts({ diagnostics }: Context, spec: ClusterSpec, { peers }: S
 
 /** The usual cause is drift: somebody has changed root's password in Milvus. */
 function warnFailingProbe({ diagnostics }: Context, spec: ClusterSpec, { peers }: StatusReply): void {
-  const failed = peers.flatMap(({ name, probeError: why }) => (why === undefined ? [] : [`${name}: ${why}`]));
+  const failed = peerErrors(peers, "probeError");
   if (failed.length === 0) return;
   const advice = "Backups and changes may fail too. See PROBE_DOWN_ALERT in docs/alerts.md.";
   diagnostics.warning(
     `The daemons of cluster ${spec.name} can't probe Milvus`,
     [...failed, advice].join("\n"),
   );
+}
+
+function peerErrors(peers: StatusReply["peers"], kind: "firewallError" | "probeError"): string[] {
+  return peers.flatMap(({ name, [kind]: why }) => (why === undefined ? [] : [`${name}: ${why}`]));
 }
 
 function warnMissed(

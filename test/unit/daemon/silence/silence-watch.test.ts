@@ -36,7 +36,7 @@ class Trial {
         return !this.deaf.has(name);
       },
       heardBy: async ({ name }) => this.heardBy[name] ?? Promise.reject(new Error("no answer")),
-      resolve: async ({ address }) => [address],
+      resolve: ({ address }) => [address],
       block: async (blocked) => {
         if (!this.nftWorks) throw new Error("nft failed (exit code 1): Operation not permitted");
         this.blocked.push(blocked);
