@@ -110,14 +110,19 @@ export class Lab {
    * so many processes.
    */
   async pause(vm: Vm): Promise<void> {
-    await faults.silence(vm);
+    await Promise.all([faults.silence(vm), faults.setArp(vm, "off")]);
     const pause = (): Promise<boolean> => docker("pause", vm.container).then(() => true);
     await waitFor(`${vm.name} to pause`, pause, { timeoutMs: 60_000, intervalMs: 1_000 });
   }
 
   async unpause(vm: Vm): Promise<void> {
     await docker("unpause", vm.container);
-    await faults.unsilence(vm);
+    await Promise.all([faults.unsilence(vm), faults.setArp(vm, "on")]);
+  }
+
+  /** Drops a share (0 to 1) of the packets that a VM receives from some others, or from everything, until `heal`. */
+  loseIncoming(vm: Vm, share: number, from?: readonly faults.Endpoint[]): Promise<void> {
+    return faults.loseIncoming(vm, share, from);
   }
 
   /** Drops all packets between a VM and some others (or `lab.host`). By default, between the VM and everything. */

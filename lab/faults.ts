@@ -16,6 +16,32 @@ export async function partition(vm: Vm, from: readonly Endpoint[] = [EVERYBODY])
   for (const { address } of from) await drop(vm, "--append", address);
 }
 
+/** Drops a share of the packets that a VM receives from some others, or from everything. Its own packets still arrive. */
+export async function loseIncoming(
+  vm: Vm,
+  share: number,
+  from: readonly Endpoint[] = [EVERYBODY],
+): Promise<void> {
+  const random = share < 1 ? ["--match", "statistic", "--mode", "random", "--probability", `${share}`] : [];
+  for (const { address } of from)
+    await inVm(
+      vm,
+      ...incoming("--append"),
+      "--in-interface",
+      "eth0",
+      "--source",
+      address,
+      ...random,
+      "--jump",
+      "DROP",
+    );
+}
+
+/** A paused VM doesn't respond to ARP, but the host's kernel would. */
+export async function setArp(vm: Vm, state: "on" | "off"): Promise<void> {
+  await inVm(vm, "ip", "link", "set", "eth0", "arp", state);
+}
+
 export async function heal(vm: Vm): Promise<void> {
   await inVm(vm, ...incoming("--flush"));
   await inVm(vm, ...outgoing("--flush"));

@@ -158,6 +158,19 @@ export class DaemonClient {
     return this.json("GET", o.localOnly ? "/drift?local=true" : "/drift");
   }
 
+  /** Automatic actions of all peers; with `localOnly`, only of this one. */
+  events(o: { localOnly?: boolean } = {}): Promise<wire.EventsReply> {
+    return this.json("GET", `/events${query({ local: o.localOnly })}`);
+  }
+
+  pause(reason?: string): Promise<wire.Pause> {
+    return this.json("POST", "/pause", { reason });
+  }
+
+  unpause(): Promise<void> {
+    return this.json("POST", "/unpause");
+  }
+
   loaded(): Promise<wire.LoadedReply> {
     return this.json("GET", "/loaded");
   }

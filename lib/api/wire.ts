@@ -274,8 +274,57 @@ export interface PeerStatus {
   firewallError?: string;
   /** Why its daemon has been unable for a minute to check whether clients can read and write. */
   probeError?: string;
+  /** What its VM is short of; absent if nothing. */
+  pressure?: Resource[];
   /** Why it didn't answer. */
   error?: string;
+}
+
+export type Resource = "cpu" | "memory" | "io";
+
+/** A link between two peers that others reach. The names are sorted: a fault in one direction breaks TCP in both. */
+export interface BrokenLink {
+  from: string;
+  to: string;
+  /** 100 if it is down. */
+  lossPercent: number;
+}
+
+export interface VirtualIpStatus {
+  /** `10.0.0.10/24` */
+  address: string;
+  /** The peer that has it now. */
+  peer?: string;
+  /** Whether another peer can connect to it. Absent until one has tried, and from older daemons. */
+  reachable?: boolean;
+  /** Why it is unreachable. */
+  error?: string;
+}
+
+/** Automatic actions are off. */
+export interface Pause {
+  /** ISO 8601. */
+  since: string;
+  reason?: string;
+}
+
+/** An automatic action; docs/automatic-actions.md lists them. */
+export interface ActionEvent {
+  /** ISO 8601, by the clock of the peer that acted. */
+  at: string;
+  peer: string;
+  action: string;
+  /** A component of that peer, another peer, or the virtual IP. */
+  target: string;
+  reason: string;
+}
+
+/** GET /events. */
+export interface EventsReply {
+  /** Oldest first. */
+  events: ActionEvent[];
+  /** Peers whose events are missing, each with the reason. */
+  missing: { peer: string; reason: string }[];
 }
 
 /** How many peers the cluster can still lose, no matter which ones. */
@@ -317,8 +366,12 @@ export interface StatusReply {
   leader?: { peer: string; term: string };
   /** host:port of every peer's load balancer. */
   endpoints: string[];
-  /** The cluster's virtual IP (`10.0.0.10/24`), and the name of the peer that has it now. */
-  virtualIp?: { address: string; peer?: string };
+  virtualIp?: VirtualIpStatus;
+  /** Absent if there are none. */
+  brokenLinks?: BrokenLink[];
+  /** The peer that the others isolate because of them. */
+  outOfService?: { peer: string; reason: string };
+  paused?: Pause;
   /** If the cluster isn't formed yet: what it waits for, e.g. "2 of 3 peers have joined: run … on 1 more VM". */
   waitingFor?: string;
   /** What else the cluster can lose, one line for each layer. Empty if there is no cluster. */

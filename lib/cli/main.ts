@@ -8,6 +8,7 @@ import { addCompletion } from "./commands/completion";
 import { addContext } from "./commands/context";
 import { addCreateBackup } from "./commands/create-backup";
 import { addElsewhere } from "./commands/elsewhere";
+import { addEvents } from "./commands/events";
 import { addExportBackup } from "./commands/export-backup";
 import { addImportBackup } from "./commands/import-backup";
 import { addInit } from "./commands/init";
@@ -17,6 +18,7 @@ import { addJoin } from "./commands/join";
 import { addJoinToken } from "./commands/join-token";
 import { addLogs } from "./commands/logs";
 import { addMaintenance } from "./commands/maintenance";
+import { addPause } from "./commands/pause";
 import { addPreflight } from "./commands/preflight";
 import { addRenewCertificates } from "./commands/renew-certificates";
 import { addRescue } from "./commands/rescue";
@@ -60,6 +62,7 @@ const COMMANDS = [
   addUrls,
   addPs,
   addLogs,
+  addEvents,
   addJobs,
   addReview,
   addChange,
@@ -74,6 +77,7 @@ const COMMANDS = [
   addStop,
   addStart,
   addReboot,
+  addPause,
   addBackupEtcd,
   addRotateToken,
   addMaintenance,

@@ -4,6 +4,9 @@ export const CONFIG_DIR = "/etc/milvus-onprem";
 export const RUN_DIR = "/run/milvus-onprem";
 /** The daemon creates the first file to have its VM rebooted. It may do that if the second one exists: see lib/host/reboot.ts. */
 export const REBOOT_REQUEST = `${RUN_DIR}/reboot`;
+/** Files in RUN_DIR: the virtual IP while this VM has it (`10.0.0.10/32 dev eth0`), and who has stopped which container. */
+export const VIRTUAL_IP_FILE = "virtual-ip";
+export const WATCHDOG_FILE = "watchdog.json";
 export const MAY_REBOOT = `${CONFIG_DIR}/may-reboot`;
 /** Shares for backups must be mounted in it. The daemon's container also sees what is mounted there later. */
 export const MOUNT_PARENT = "/mnt";
@@ -16,6 +19,8 @@ export const CLAIM_FILE = `${CONFIG_DIR}/claim`;
 export const UNRECORDED_FILE = `${CONFIG_DIR}/unrecorded`;
 /** State of a peer's daemon: see lib/daemon/state.ts. */
 export const stateFile = (dataRoot: string): string => `${dataRoot}/daemon/state.json`;
+/** Firing alerts, events and the last known pause. */
+export const supervisorFile = (dataRoot: string): string => `${dataRoot}/daemon/supervisor.json`;
 /** Secrets of a formed cluster, kept by the peer's daemon: see lib/daemon/identity/secrets.ts. Mode 0600. */
 export const SECRETS_FILE = `${CONFIG_DIR}/secrets.json`;
 export const TLS_DIR = `${CONFIG_DIR}/tls`;

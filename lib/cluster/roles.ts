@@ -1,4 +1,5 @@
 import type { Family, ProcessSpec } from "./families";
+import { oncePerSpec } from "./once";
 import { pulsarHost } from "./queue";
 import type { ClusterSpec, PeerSpec, RoleName } from "./spec";
 import { familyOf } from "./version";
@@ -45,11 +46,11 @@ function peerWithoutCoordinators({ queue, peers }: Layout): string | undefined {
 }
 
 /** Processes of Milvus that run anywhere in the cluster. */
-export function rolesIn(spec: ClusterSpec): readonly ProcessSpec[] {
+export const rolesIn = oncePerSpec((spec): readonly ProcessSpec[] => {
   const family = familyOf(spec.version);
   const all = spec.peers.flatMap((peer) => rolesOf(spec, peer, family));
   return [...new Set(all)];
-}
+});
 
 /** Peers that run a role. The only peer of a standalone cluster has all roles. */
 export function peersWith(spec: Layout, role: RoleName): readonly PeerSpec[] {

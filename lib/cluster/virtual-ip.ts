@@ -1,3 +1,4 @@
+import { predatesFirewall } from "./firewall";
 import { hostPort } from "./host";
 import type { ClusterSpec } from "./spec";
 
@@ -16,6 +17,14 @@ export function parseVirtualIp(text: string): VirtualIp {
 /** The virtual IP of a cluster, if it has one, without the prefix length. */
 export function virtualAddress({ virtualIp }: Pick<ClusterSpec, "virtualIp">): string | undefined {
   return virtualIp === undefined ? undefined : parseVirtualIp(virtualIp).address;
+}
+
+/**
+ * Whether nginx listens on the virtual IP. Before 0.3.0, DNAT forwarded it instead. nginx must restart to switch, so older clusters keep
+ * DNAT until their operator chooses a firewall setting.
+ */
+export function listensOnVirtualIp(spec: Pick<ClusterSpec, "virtualIp" | "security">): boolean {
+  return spec.virtualIp !== undefined && !predatesFirewall(spec);
 }
 
 /** `host:port` where clients connect: the virtual IP, or the first peer if there is none. */

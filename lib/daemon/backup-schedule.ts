@@ -3,7 +3,7 @@ import { lastDue } from "../cluster/schedule";
 import type { BackupsSpec } from "../cluster/spec";
 import type { Log } from "../util/log";
 import { messageOf } from "../util/wait";
-import { Watch, type WatchOptions } from "../util/watch";
+import { PeriodicTask, type PeriodicTaskOptions } from "../util/periodic-task";
 import type { Alert, AlertSink } from "./alerts/alert";
 import { type Scheduled, scheduledFailed, scheduledLate, scheduledMade } from "./alerts/catalogue";
 import { hasEnded } from "./jobs/record";
@@ -40,7 +40,7 @@ export function isScheduled(name: string): boolean {
   return name.startsWith(BACKUPS.prefix);
 }
 
-export interface BackupScheduleOptions extends WatchOptions {
+export interface BackupScheduleOptions extends PeriodicTaskOptions {
   readonly duty: Duty;
   /** Checked after this one, so that a drill tests the backup that is due at the same time. */
   readonly next?: BackupSchedule;
@@ -64,8 +64,8 @@ const GRACE_MS = 600_000;
  * Submits a job each time it is due. The time is the job's idempotency key, so a change of the leader doesn't repeat it. Raises alerts if a
  * job has failed, or if none has succeeded for two times in a row.
  */
-export class BackupSchedule extends Watch<BackupScheduleOptions> {
-  protected override readonly looksAtStart = false;
+export class BackupSchedule extends PeriodicTask<BackupScheduleOptions> {
+  protected override readonly runsAtStart = false;
   /** The last due time that has a job. */
   private handled = 0;
   /** Since when this peer leads with the current schedule. It doesn't report missing backups from before. */

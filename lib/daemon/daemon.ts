@@ -28,6 +28,7 @@ import { joinRoutes } from "./api/routes/join";
 import { metricsRoutes } from "./api/routes/metrics";
 import { type PeerActions, peerRoutes } from "./api/routes/peer";
 import { rescueRoutes } from "./api/routes/rescue";
+import { supervisorRoutes } from "./api/routes/supervisor";
 import type { DaemonConfig } from "./config";
 import { EXECUTORS } from "./forming";
 import { Formation } from "./forming/formation";
@@ -180,6 +181,7 @@ export class Daemon implements PeerActions {
         status: () => this.view.status(false),
         cluster: () => this.runtime?.metricSources(),
       }),
+      ...supervisorRoutes({ config, spec: () => this.state.current.spec, cluster: () => this.member() }),
       ...peerRoutes(this),
       ...certificateRoutes(certificates),
       ...imageRoutes(host.imageOffer),
@@ -255,7 +257,7 @@ export class Daemon implements PeerActions {
       const forgotten = { state: "member", spec, specDigest: specDigest(spec), generation } as const;
       // Also write a known state again, because its file may be missing.
       await this.state.change(state === "member" ? this.state.current : forgotten);
-      if (this.runtime?.lacksSecrets) await this.leave();
+      if (this.runtime?.lacksSecrets) await this.leave(true);
       const runtime = this.join(spec);
       runtime.campaign();
       await this.startWork();
@@ -285,7 +287,7 @@ export class Daemon implements PeerActions {
   /** Resigns. Containers keep running. */
   async close(): Promise<void> {
     await Promise.all([this.joining.stop(), this.formation.stop(), this.renewal.stop()]);
-    await this.leave();
+    await this.leave(true);
   }
 
   private join(spec: ClusterSpec): Runtime {
@@ -336,10 +338,10 @@ export class Daemon implements PeerActions {
     }
   }
 
-  private async leave(): Promise<void> {
+  private async leave(stays = false): Promise<void> {
     await this.removalWatch?.stop();
     this.removalWatch = undefined;
-    await this.runtime?.close();
+    await this.runtime?.close(stays);
     this.runtime = undefined;
   }
 

@@ -11,13 +11,15 @@ import type { Adapters } from "./forming/step";
 import { ImageCopies } from "./images/copies";
 import { ImageOffer } from "./images/offer";
 import { RenderedOnDisk } from "./rendered";
-import { obstacleTo } from "./virtual-ip/host-address";
+import { obstacleTo } from "./supervisor/virtual-ip/host-address";
 
 /** Adapters that a peer has even before it belongs to a cluster. */
 export type HostAdapters = Pick<
   Adapters,
   "docker" | "imageCopies" | "http" | "milvus" | "backups" | "files" | "firewall" | "obstacleTo"
 > & {
+  /** Keeps its connections open. */
+  readonly pollingHttp: Adapters["http"];
   /** Gives other peers copies of its images. */
   readonly imageOffer: ImageOffer;
 };
@@ -31,6 +33,7 @@ export function hostAdapters({ identity, tls, configDir }: DaemonConfig): HostAd
     imageOffer,
     imageCopies: new ImageCopies({ archives: docker.images, identity, tls, offer: imageOffer }),
     http: new HttpClient(tls),
+    pollingHttp: new HttpClient(tls, { keepAlive: true }),
     milvus: new MilvusAdapter(),
     backups: {
       target: (spec, secrets, o) => backupTarget(spec, secrets, { ...o, caPem: tls.ca }),

@@ -12,10 +12,12 @@ import {
   statfs,
   writeFile,
 } from "node:fs/promises";
+import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import type { Drift } from "../plan/drift";
 import { lostBelongings, pathsToLookAt } from "../plan/lost";
-import { renderPeer, type EtcdMember } from "../render";
+import { renderPeer, type EtcdMember, type RenderedFile } from "../render";
+import { withMemory } from "../render/compose";
 import { NFTABLES_CONF } from "../render/nftables";
 import { dataPathsOutside } from "../cluster/disks";
 import { peerOf } from "../cluster/host";
@@ -44,7 +46,7 @@ export class RenderedOnDisk implements RenderedFiles {
   }
 
   async differences(spec: ClusterSpec, secrets: ClusterSecrets): Promise<FileDifference[]> {
-    const files = renderPeer(spec, this.peer, secrets);
+    const files = this.render(spec, secrets);
     const stray = (await this.names()).filter((name) => !files.some((file) => file.name === name));
     const looked = await Promise.all([
       ...files.map(async ({ name, content, mode }) => {
@@ -59,7 +61,7 @@ export class RenderedOnDisk implements RenderedFiles {
     await mkdir(this.renderDir, { recursive: true, mode: 0o755 });
     // Without this file, etcd refuses all connections.
     await keepRevocationList(this.here(REVOKED_CERTS));
-    const files = renderPeer(spec, this.peer, secrets, joins);
+    const files = this.render(spec, secrets, joins);
     const stale = (await this.names()).filter((name) => !files.some((f) => f.name === name));
     await Promise.all(stale.map((name) => rm(join(this.renderDir, name), { recursive: true, force: true })));
     const written: string[] = [];
@@ -118,6 +120,10 @@ export class RenderedOnDisk implements RenderedFiles {
     // Directories elsewhere are only emptied: they were created when the VM was prepared, and nothing would create them again.
     const inside = await Promise.all(elsewhere.map(entriesOf));
     await Promise.all([...own, ...inside.flat()].map(removeTree));
+  }
+
+  private render(spec: ClusterSpec, secrets: ClusterSecrets, joins?: readonly EtcdMember[]): RenderedFile[] {
+    return renderPeer(spec, this.peer, secrets, joins).map((file) => withMemory(file, totalmem()));
   }
 
   /** Drives, and directories of Milvus' roles. Users may replace these by links. Links inside them are never followed: a container may have made them. */

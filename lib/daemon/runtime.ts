@@ -2,19 +2,23 @@ import { X509Certificate } from "node:crypto";
 import { version } from "../../package.json";
 import type { DaemonClient } from "../api/client";
 import { peerClient } from "../api/peers";
-import type { StagedSecrets } from "../api/wire";
+import type { JobRequest, StagedSecrets } from "../api/wire";
 import type { BackupTarget } from "../backups/target";
 import { canonicalJson } from "../cluster/canonical";
-import { pulsarFailover, pulsarHost } from "../cluster/queue";
-import type { ClusterSpec, ControlSpec, PeerAddress, WatchdogMode } from "../cluster/spec";
+import type { ClusterSpec, PeerAddress } from "../cluster/spec";
 import { etcdMembers } from "../etcd/client";
 import { EtcdAdapter } from "../etcd/adapter";
+import { monotonicMs } from "../util/clock";
 import { Conflict } from "../util/errors";
+import { HttpClient } from "../util/http";
 import type { Log } from "../util/log";
 import type { Redactor } from "../util/redact";
 import { until } from "../util/wait";
-import type { Watch } from "../util/watch";
-import type { AlertSink } from "./alerts/alert";
+import type { PeriodicTask } from "../util/periodic-task";
+import type { Alert } from "./alerts/alert";
+import { Alerts } from "./alerts/alerts";
+import { Webhook } from "./alerts/webhook";
+import { BACKUPS, BackupSchedule, DRILLS } from "./backup-schedule";
 import type { DaemonConfig } from "./config";
 import { MinioDrives } from "./disks/minio-drives";
 import { Election } from "./election/election";
@@ -29,24 +33,21 @@ import { CrashMarkers } from "./jobs/crash-markers";
 import { JobEngine } from "./jobs/engine";
 import { JOB_TYPES } from "./jobs/types";
 import type { ClusterSources } from "./metrics/collect";
-import { Silence } from "./silence/silence";
-import { peerService } from "./status/service";
 import { ClusterRecords } from "./store/cluster-records";
 import { type ClusterKeys, keys } from "./store/keys";
 import { RecordKeeper } from "./store/record-keeper";
-import type { Snapshot, StopRecord } from "./store/records";
+import type { PauseRecord, Snapshot, StopRecord } from "./store/records";
 import { ForgedRecords } from "./store/signature";
 import { SignedSince, type SignedSinceMemory } from "./store/signed-since";
 import { SignedStore } from "./store/signed-store";
+import { Holds } from "./supervisor/containers/holds";
+import { Events } from "./supervisor/events";
+import { Heartbeats } from "./supervisor/network/heartbeats";
+import type { ClusterSnapshot } from "./supervisor/snapshot";
+import { Supervision } from "./supervisor/supervision";
 import { catchUpWithPulsar } from "./tasks/pulsar";
 import { RemoteTasks, TermGate } from "./tasks/remote";
 import type { PeerTasks, TaskContext } from "./tasks/task";
-import { SharedAddress } from "./virtual-ip/shared-address";
-import type { WatchdogFacts } from "./watchdog/facts";
-import { MaintenanceMarks } from "./watchdog/marks";
-import type { PulsarPast } from "./watchdog/pulsar-watch";
-import type { ServicePast } from "./watchdog/service-watch";
-import { Supervision } from "./watchdog/supervision";
 
 /** Time for another daemon to answer. */
 const ASK_MS = 3_000;
@@ -65,8 +66,9 @@ export class Runtime {
   readonly adapters: Adapters;
   readonly election: Election;
   readonly records: ClusterRecords;
-  /** Tells the watchdog what is stopped on purpose. */
-  readonly marks = new MaintenanceMarks();
+  readonly holds = new Holds();
+  readonly events: Events;
+  readonly heartbeats: Heartbeats;
   readonly tasks: PeerTasks;
   readonly gate = new TermGate();
   readonly drives: MinioDrives;
@@ -78,18 +80,16 @@ export class Runtime {
   private readonly signedSince: SignedSince;
   private readonly store: SignedStore;
   /** These always run. */
-  private readonly watches: readonly Watch[];
+  private readonly watches: readonly PeriodicTask[];
   /** These run once the cluster is formed. */
-  private readonly duties: readonly Watch[];
+  private readonly duties: readonly PeriodicTask[];
   /** Stops listening for renewed certificates. */
   private readonly unfollow: () => void;
+  private readonly firewallWatch: FirewallWatch;
+  /** Both exist once this peer is a member. */
   private supervision: Supervision | undefined;
-  private silence: Silence | undefined;
-  private sharedAddress: SharedAddress | undefined;
+  private alerts: Alerts | undefined;
   private engine: JobEngine | undefined;
-  private webhookUrl: string | undefined;
-  private readonly pulsarPast: PulsarPast = {};
-  private readonly servicePast: ServicePast = {};
 
   constructor(
     private readonly o: RuntimeOptions,
@@ -99,11 +99,13 @@ export class Runtime {
     const { identity, tls } = config;
     this.self = identity.name;
     this.keys = keys(identity.clusterId);
+    this.events = new Events(this.self, o.redactor, log);
+    this.heartbeats = new Heartbeats(identity.daemonPort, tls, monotonicMs);
     this.crashMarkers = new CrashMarkers(config.runDir, log);
     this.etcd = new EtcdAdapter({ members: etcdMembers(spec, this.self), tls });
     this.unfollow = certificates.onRenewed(() => this.etcd.reconnect());
     this.signedSince = this.newSignedSince();
-    const forged = new ForgedRecords({ node: this.self, alerts: () => this.supervision?.alerts });
+    const forged = new ForgedRecords({ node: this.self, alerts: () => this.alerts });
     this.store = new SignedStore(this.etcd, {
       keys: this.keys,
       trust: this.signedSince,
@@ -114,6 +116,7 @@ export class Runtime {
       key: this.keys.leader,
       candidate: this.self,
       ttlSeconds: spec.control.leaderTtlSeconds,
+      subscribe: (listener) => this.records.onKeyChange(this.keys.leader, listener),
       onChange: (sentence) => log.info(sentence),
     });
     const term = (): string | undefined => this.election.term();
@@ -126,18 +129,24 @@ export class Runtime {
     this.drives = new MinioDrives({
       self: this.self,
       spec: () => this.spec,
-      http: host.http,
+      http: host.pollingHttp,
       leads: this.leads,
+      isPaused: this.isPaused,
+      events: this.events,
       stopped: () => this.stopped !== undefined,
       log,
     });
-    this.watches = [this.signedSince, this.newRevokedCertificates(), this.newFirewallWatch()];
+    this.firewallWatch = this.newFirewallWatch();
+    this.watches = [this.signedSince, this.newRevokedCertificates(), this.firewallWatch];
+    this.records.onChange(() => this.firewallWatch.wake());
     this.duties = this.newDuties();
     this.records.start();
     for (const watch of this.watches) watch.start();
   }
 
   readonly leads = (): boolean => this.election.term() !== undefined;
+
+  private readonly isPaused = (): boolean => this.snapshot?.paused !== undefined;
 
   /** What the daemons have agreed on. Undefined while etcd doesn't answer, because it may have changed since. */
   private readonly known = (): Snapshot | undefined =>
@@ -176,14 +185,8 @@ export class Runtime {
       // The last one decides who is admitted. Until this peer is a member, etcd may have an older spec than its own.
       return this.engine ? [this.spec, ...recorded] : [...recorded, this.spec];
     };
-    const alerts: AlertSink = { raise: (alert) => this.supervision?.alerts.raise(alert) };
-    return new FirewallWatch({
-      self: this.self,
-      firewall: this.o.host.firewall,
-      specs,
-      alerts,
-      log: this.o.log,
-    });
+    const { events, isPaused } = this;
+    return new FirewallWatch({ firewall: this.o.host.firewall, specs, isPaused, events, log: this.o.log });
   }
 
   /** Distinguishes this VM from earlier ones that had the same name and address; see PeerSpec. */
@@ -192,11 +195,24 @@ export class Runtime {
   }
 
   /** Watches that keep the control plane in order, together with the other peers. */
-  private newDuties(): readonly Watch[] {
+  private newDuties(): readonly PeriodicTask[] {
     const { self, keys, records, known, leads, daemonOf } = this;
     const { token, log } = this.o;
     const peers = (): readonly PeerAddress[] => this.spec.peers;
+    const scheduled = {
+      backups: () => (this.stopped || this.isPaused() ? undefined : records.cached?.spec?.value.spec.backups),
+      jobs: () => [...(records.cached?.jobs.values() ?? [])].map(({ value }) => value),
+      submit: (request: JobRequest) => this.jobs.submit(request),
+      alerts: { raise: (alert: Alert) => this.alerts?.raise(alert) },
+      leads,
+      log,
+    };
     return [
+      new BackupSchedule({
+        ...scheduled,
+        duty: BACKUPS,
+        next: new BackupSchedule({ ...scheduled, duty: DRILLS }),
+      }),
       new NewestLeads({ self, version, peers, known, daemonOf, log }),
       new RecordKeeper({
         self,
@@ -227,27 +243,22 @@ export class Runtime {
   async startWork(): Promise<void> {
     this.engine ??= this.newEngine();
     this.engine.start();
+    this.firewallWatch.wake();
     for (const duty of this.duties) duty.start();
     const stored = await this.o.secrets.load().catch(() => undefined);
     if (this.closing.signal.aborted) return;
     if (stored) this.drives.start(stored);
-    if (this.supervision) return;
-    this.webhookUrl = stored?.alertWebhookUrl;
-    this.startSupervision();
+    if (!this.supervision) await this.startSupervision(stored?.alertWebhookUrl);
   }
 
   /** Uses another spec from now on. */
   async adopt(spec: ClusterSpec): Promise<void> {
     const before = this.spec;
     this.spec = spec;
-    if (canonicalJson(clientsReach(before)) !== canonicalJson(clientsReach(spec))) {
-      await this.sharedAddress?.stop();
-      this.sharedAddress = undefined;
-      this.startSharedAddress();
-    }
-    if (canonicalJson(watchesReach(before)) === canonicalJson(watchesReach(spec))) return;
+    this.firewallWatch.wake();
+    if (canonicalJson(connectionsOf(before)) === canonicalJson(connectionsOf(spec))) return;
     this.etcd.setMembers(etcdMembers(spec, this.self));
-    await Promise.all([this.restartSupervision(), this.refreshDrives()]);
+    await this.refreshDrives();
   }
 
   private newEngine(): JobEngine {
@@ -260,7 +271,7 @@ export class Runtime {
       term: adapters.term,
       types: JOB_TYPES,
       markers: this.crashMarkers,
-      alerts: { raise: (alert) => this.supervision?.alerts.raise(alert) },
+      alerts: { raise: (alert) => this.alerts?.raise(alert) },
       environment: async (inForce) => ({
         identity: config.identity,
         secrets: await secrets.of(inForce),
@@ -281,86 +292,43 @@ export class Runtime {
     return this.engine;
   }
 
-  private startSupervision(): void {
-    const { spec, marks, store, records, known, leads, webhookUrl } = this;
-    const { config, host, secrets, redactor, log } = this.o;
-    const { http, files, milvus, docker } = host;
-    const { components } = docker;
-    const control = (): ControlSpec => records.cached?.spec?.value.spec.control ?? spec.control;
-    this.supervision = new Supervision({
-      config,
-      spec,
-      marks,
-      store,
-      http,
-      files,
-      components,
-      leads,
-      webhookUrl,
-      redactor,
+  private async startSupervision(url: string | undefined): Promise<void> {
+    const { keys, store, records, holds, events, heartbeats, leads } = this;
+    const { redactor, log } = this.o;
+    const alerts = (this.alerts = new Alerts({
+      cluster: this.spec.name,
       log,
+      redactor,
+      format: () => this.spec.control.alertFormat,
+      // Without this peer's certificate, and with public CAs, because the receiver is outside the cluster.
+      webhook: url ? new Webhook({ url, http: new HttpClient(), log }) : undefined,
+    }));
+    this.supervision = new Supervision(this.o, {
+      ...{ keys, store, records, holds, events, heartbeats, leads, alerts },
+      spec: () => this.spec,
       drives: () => {
         const { own } = this.drives;
         // While this peer's MinIO is down, all its drives are offline. There is another alert for that.
         return own && own.uptime > 0 ? own.lost : undefined;
       },
-      control,
-      leader: () => this.leader()?.peer,
-      backups: {
-        backups: () => (this.stopped ? undefined : records.cached?.spec?.value.spec.backups),
-        jobs: () => [...(records.cached?.jobs.values() ?? [])].map(({ value }) => value),
-        submit: (request) => this.jobs.submit(request),
-      },
-      stopped: () => this.stopped,
-      pulsar: {
-        past: this.pulsarPast,
-        key: this.keys.pulsar,
-        known,
-        read: () => records.read(),
-        catchUp: (to) => catchUpWithPulsar(to, this.taskContext(this.closing.signal)),
-      },
-      service: { past: this.servicePast, milvus, secrets: () => secrets.load() },
+      submit: (request) => this.jobs.submit(request),
+      catchUp: (to) => catchUpWithPulsar(to, this.taskContext(this.closing.signal)),
     });
-    this.supervision.start();
-    const { clusterId } = config.identity;
-    const mode = (): WatchdogMode => control().watchdog;
-    this.silence = new Silence({ spec, clusterId, self: this.self, http, components, store, mode, log });
-    this.silence.start();
-    this.startSharedAddress();
+    await this.supervision.start();
     // Reads the records again: problems that were found earlier couldn't be reported yet.
     void records.read().catch(() => undefined);
   }
 
-  private async restartSupervision(): Promise<void> {
-    if (!this.supervision) return;
-    await Promise.all([this.supervision.stop(), this.silence?.stop()]);
-    this.startSupervision();
+  /** Milliseconds since each other peer responded; empty before this one is a member. */
+  lastSeen(): Record<string, number> {
+    return this.supervision?.supervisor.observer.detector.ages ?? {};
   }
 
-  /** It isn't restarted with the watches, so that a peer that joins or leaves doesn't move the address. */
-  private startSharedAddress(): void {
-    if (this.sharedAddress || !this.supervision || this.spec.virtualIp === undefined) return;
-    const { marks, store, leads } = this;
-    const { config, log } = this.o;
-    this.sharedAddress = new SharedAddress({
-      config,
-      marks,
-      store,
-      leads,
-      log,
-      spec: () => this.spec,
-      hearsMost: () => this.silence?.hearsMost() ?? true,
-      holder: () => this.records.cached?.virtualIp,
-      stopped: () => this.stopped !== undefined,
-      service: () => this.facts?.service && peerService(this.facts.service),
-      alerts: { raise: (alert) => this.supervision?.alerts.raise(alert) },
-    });
-    this.sharedAddress.start();
-  }
-
-  /** How many milliseconds ago this peer last heard from each of the others; empty before it is a member. */
-  heard(): Record<string, number> {
-    return this.silence?.heard() ?? {};
+  /** Switches automatic actions off or on, as leader. A pause that has begun keeps its time and reason. */
+  async setPause(pause: PauseRecord | undefined): Promise<PauseRecord | undefined> {
+    const known = (await this.records.read()).paused?.value;
+    if (!known !== !pause) await this.records.commit([{ key: this.keys.paused, value: pause }]);
+    return pause && (known ?? pause);
   }
 
   private async refreshDrives(): Promise<void> {
@@ -380,9 +348,9 @@ export class Runtime {
     return this.adapters.backups.target(this.spec, (await this.o.secrets.of(this.spec)).cluster);
   }
 
-  /** What this peer's watches have found; undefined before it is a member. */
-  get facts(): WatchdogFacts | undefined {
-    return this.supervision?.facts;
+  /** What the supervisor knows; undefined before this peer is a member. */
+  get snapshot(): ClusterSnapshot | undefined {
+    return this.supervision?.supervisor.snapshot;
   }
 
   /** Sources of the cluster's metrics. */
@@ -395,19 +363,19 @@ export class Runtime {
       leader: this.leader(),
       snapshot: this.records.cached,
       drives: this.drives.nodes,
-      watchdog: this.facts,
+      supervisor: this.snapshot,
     };
   }
 
   /** The context for tasks of this peer. */
   taskContext(signal: AbortSignal): TaskContext {
-    const { spec, adapters, marks } = this;
+    const { spec, adapters, holds } = this;
     const { config, secrets, token, certificates, leave } = this.o;
     return {
       config,
       spec,
       adapters,
-      marks,
+      holds,
       token,
       certificates,
       leave,
@@ -415,7 +383,7 @@ export class Runtime {
       secrets: (wanted) => secrets.of(wanted),
       stage: (given) => this.stage(given),
       forget: (of) => secrets.forget(of),
-      beforeStop: async (services) => this.sharedAddress?.beforeStop(services),
+      beforeStop: async (services) => this.supervision?.beforeStop(services),
     };
   }
 
@@ -429,17 +397,19 @@ export class Runtime {
     return this.records.cached?.stopped?.value;
   }
 
-  /** Resigns, and closes every connection. */
-  async close(): Promise<void> {
+  /** Resigns, and closes every connection. A peer that `stays` in the cluster keeps the virtual IP for its next daemon. */
+  async close(stays: boolean): Promise<void> {
     this.closing.abort();
     this.unfollow();
-    const { sharedAddress, supervision, silence, watches, duties } = this;
-    const watching = [sharedAddress, supervision, silence, ...watches, ...duties].map((watch) =>
-      watch?.stop(),
-    );
+    this.heartbeats.close();
+    const watching = [
+      this.supervision?.stop(stays),
+      ...[...this.watches, ...this.duties].map((task) => task.stop()),
+    ];
     // Stop the jobs first: the next leader must not start them while they still run here.
     await this.engine?.stop();
     await Promise.all([this.election.stop(), this.records.stop(), this.drives.stop(), ...watching]);
+    await this.alerts?.stop();
     this.store.close();
   }
 
@@ -461,13 +431,7 @@ export class Runtime {
   }
 }
 
-/** The part of a spec on which the virtual IP depends. */
-function clientsReach({ virtualIp, ports }: ClusterSpec): unknown[] {
-  return [virtualIp ?? null, ports.lb];
-}
-
-/** The part of a spec on which the watches depend. */
-function watchesReach(spec: ClusterSpec): unknown[] {
-  const { peers, ports, storage, secrets } = spec;
-  return [peers, ports, storage, secrets ?? null, pulsarHost(spec) ?? null, pulsarFailover(spec) ?? null];
+/** The part of a spec on which the clients of etcd and MinIO depend. */
+function connectionsOf({ peers, ports, storage, secrets }: ClusterSpec): unknown[] {
+  return [peers, ports, storage, secrets ?? null];
 }

@@ -30,7 +30,6 @@ import { clusterDrift, type DriftView, localDrift } from "./status/drift";
 import { loadedAt } from "./status/loaded";
 import { localStatus } from "./status/local";
 import { ownHealth } from "./status/own-health";
-import { peerService } from "./status/service";
 import type { Snapshot } from "./store/records";
 
 export interface ViewOptions {
@@ -59,7 +58,8 @@ export class View implements ClusterActions {
   private readonly own = new Cached(() => this.look(true));
   private readonly whole = new Cached(() => this.look(false));
   /** State of this peer, and whether its cluster was stopped, in the last status. */
-  private reported: { readonly state: DaemonState; readonly stopped: boolean } | undefined;
+  private reported:
+    { readonly state: DaemonState; readonly stopped: boolean; readonly paused: unknown } | undefined;
 
   constructor(private readonly o: ViewOptions) {}
 
@@ -84,9 +84,13 @@ export class View implements ClusterActions {
   }
 
   status(localOnly: boolean): Promise<StatusReply> {
-    // Don't show a cached status after this peer has joined or left, or the cluster was stopped or started.
-    const now = { state: this.o.state(), stopped: this.stopped };
-    if (this.reported?.state !== now.state || this.reported.stopped !== now.stopped) {
+    // Don't show a cached status after this peer has joined or left, or the cluster was stopped, started or paused.
+    const now = { state: this.o.state(), stopped: this.stopped, paused: this.o.runtime()?.snapshot?.paused };
+    if (
+      this.reported?.state !== now.state ||
+      this.reported.stopped !== now.stopped ||
+      this.reported.paused !== now.paused
+    ) {
       this.own.forget();
       this.whole.forget();
       this.reported = now;
@@ -173,26 +177,22 @@ export class View implements ClusterActions {
       state,
       stopped,
       waitingFor,
-      local: async () => {
-        const { disks, service, probeError } = runtime?.facts ?? {};
-        const status = await localStatus({
+      snapshot: runtime?.snapshot,
+      local: async () =>
+        localStatus({
           identity,
           state,
           daemonVersion: version,
           certificatesEnd: (await certificates.end()).toISOString(),
           adapters: runtime?.adapters,
           drives: runtime?.drives.own,
-          disks,
-          probeError,
+          snapshot: runtime?.snapshot,
           firewallError: runtime?.adapters.firewall.problem,
           stopped,
-        });
-        return service ? { ...status, service: peerService(service) } : status;
-      },
+        }),
       ask: (peer) => peerClient(peer, state.spec!.ports.daemon, tls, ASK_MS).status({ localOnly: true }),
       leader: async () => runtime?.leader(),
       capacity: () => runtime?.drives.capacity,
-      addressHolder: () => runtime?.records.cached?.virtualIp,
       lostDrives: () => runtime?.drives.lost ?? [],
     };
     return clusterStatus(view, localOnly);

@@ -77,6 +77,12 @@ export class DockerComponents implements Components {
     await container.kill({ signal });
   }
 
+  async cpuNs(service: string): Promise<number | undefined> {
+    const stats = await (await this.container(service)).stats({ stream: false, "one-shot": true });
+    // 0 for a container that doesn't run, and on a host without CPU accounting.
+    return stats.cpu_stats?.cpu_usage?.total_usage || undefined;
+  }
+
   async events({ sinceSeconds, signal, onEvent }: EventsOptions): Promise<void> {
     const filters: Dockerode.GetEventsOptions["filters"] = {
       type: ["container"],

@@ -62,6 +62,7 @@ export class FakeDocker implements Docker {
 
   readonly components: Components = {
     list: async () => [],
+    cpuNs: async () => undefined,
     events: ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", () => resolve())),
     kill: async (service) => void this.events.push(`kill ${service}`),
     start: async (service) => void this.events.push(`start ${service}`),
@@ -222,6 +223,10 @@ export class FakeComponents implements Components {
   async list(): Promise<Component[]> {
     if (this.down) throw this.down;
     return [...this.containers.values()];
+  }
+
+  async cpuNs(): Promise<number | undefined> {
+    return undefined;
   }
 
   async kill(service: string): Promise<void> {

@@ -66,6 +66,8 @@ export interface Components {
   remove(service: string, graceSeconds?: number): Promise<void>;
   /** Sends its first process a signal, e.g. "SIGHUP". */
   signal(service: string, signal: NodeJS.Signals): Promise<void>;
+  /** CPU time that its container has used, in nanoseconds; undefined if Docker doesn't say. */
+  cpuNs(service: string): Promise<number | undefined>;
   /** Reports events until the signal fires or the engine ends the stream, then returns. Throws when the engine doesn't answer. */
   events(o: EventsOptions): Promise<void>;
 }
@@ -79,6 +81,10 @@ export interface Component {
   readonly detail?: string;
   /** A coordinator of Milvus that runs without its session in etcd: it never works again, but doesn't exit either. */
   readonly sessionLost?: boolean;
+  /** It fails its health checks, and has stopped using CPU time. */
+  readonly isFrozen?: boolean;
+  /** It is frozen, and requests to it time out. */
+  readonly isHung?: boolean;
   /** The engine could not start it, and does not try again. */
   readonly startFailed?: boolean;
 }

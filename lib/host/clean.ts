@@ -7,7 +7,11 @@ import {
   KEEPER_CONTAINER,
   MOUNT_FOLDER,
   RENDER_DIR,
+  RUN_DIR,
   stateFile,
+  supervisorFile,
+  VIRTUAL_IP_FILE,
+  WATCHDOG_FILE,
 } from "../cluster/paths";
 import { FIREWALL_TABLE, NFTABLES_CONF } from "../render/nftables";
 import { NO_SUCH_TABLE } from "../util/nft";
@@ -36,6 +40,7 @@ export async function cleanHost(host: Machine, o: CleanOptions): Promise<void> {
   const script = [
     `data=${quote(o.dataRoot)}`,
     `state=${quote(stateFile(o.dataRoot))}`,
+    `supervisor=${quote(supervisorFile(o.dataRoot))}`,
     `delete=${o.deleteData ? "yes" : "no"}`,
     `command=${o.keepCommand ? "keep" : "remove"}`,
     CLEAN_SCRIPT,
@@ -93,6 +98,10 @@ if command -v docker >/dev/null 2>&1; then
     echo "$said" | grep -Eq ${quote(NO_SUCH_TABLE)} || { echo "cannot remove the firewall: $said. To do it manually: nft delete table ${FIREWALL_TABLE}; rm ${NFT_IMAGE_FILE}" >&2; exit 1; }
   fi
 fi
+# A daemon that was killed has left the virtual IP.
+if place=$(cat ${RUN_DIR}/${VIRTUAL_IP_FILE} 2>/dev/null) && [ -n "$(ip -oneline address show to $place)" ]; then
+  ip address delete $place || exit
+fi
 if [ "$delete" = yes ] && [ -e ${PLACES_FILE} ]; then
   while read -r kind path; do
     empty_place "$kind" "$path" || exit
@@ -102,7 +111,7 @@ ${FORBID_REBOOT}
 rm -rf ${CONFIG_DIR} || exit
 [ "$command" = keep ] || rm -f ${HOST_CLI} || exit
 [ "$command" = keep ] || [ "$(readlink ${HOST_CLI_LINK})" != ${HOST_CLI} ] || rm -f ${HOST_CLI_LINK} || exit
-rm -f "$state" || exit
+rm -f "$state" "$supervisor" ${RUN_DIR}/${WATCHDOG_FILE} ${RUN_DIR}/${VIRTUAL_IP_FILE} || exit
 if [ "$delete" = yes ] && [ -d "$data" ]; then
   empty_links "$data"/minio/* "$data"/milvus/* "$data"/etcd "$data"/minio "$data"/milvus "$data"/pulsar "$data"/pulsar.* || exit
   empty "$data" || exit

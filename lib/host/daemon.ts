@@ -9,6 +9,7 @@ import {
   RENDER_DIR,
   RUN_DIR,
 } from "../cluster/paths";
+import { PRIORITY_CPU_SHARES } from "../cluster/shares";
 import { NFTABLES_CONF } from "../render/nftables";
 import { messageOf } from "../util/wait";
 import { HostError } from "./errors";
@@ -55,7 +56,8 @@ export function daemonArguments({ dataRoot, mountPoints = [], dataDirs = [] }: D
     "--detach", "--name", DAEMON_CONTAINER, "--network", "host", "--restart", "always",
     ...paths.flatMap((path) => ["--volume", `${path}:${path}`]),
     ...Object.entries(DAEMON_ENVIRONMENT).flatMap(([name, value]) => ["--env", `${name}=${value}`]),
-    "--cap-add", "NET_ADMIN", // to reset connections to peers that don't answer: lib/daemon/silence
+    "--cap-add", "NET_ADMIN", // to reset connections to peers that don't answer: lib/daemon/supervisor
+    "--cpu-shares", String(PRIORITY_CPU_SHARES),
     "--security-opt", "label=disable", // SELinux would keep it from Docker's socket
     "--log-driver", "json-file", "--log-opt", "max-size=10m", "--log-opt", "max-file=3",
   ];

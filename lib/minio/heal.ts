@@ -14,6 +14,9 @@ interface HealerOptions {
   readonly nodes: () => Promise<MinioNode[]>;
   readonly heal: (signal: AbortSignal) => Promise<void>;
   readonly isLeader: () => boolean;
+  /** Healing waits while this is true. */
+  readonly isPaused?: () => boolean;
+  readonly onHeal?: (reason: string) => void;
   readonly log: Log;
   /** @default 5000 */
   readonly everyMs?: number;
@@ -64,12 +67,14 @@ export class Healer {
     for (const peer of [...offline, ...restarted]) this.unhealed.set(peer, now);
     const back = [...this.unhealed].flatMap(([peer, at]) => (now - at > REDISCOVERY_S * 1000 ? [peer] : []));
     if (back.length === 0) return this.waiting(offline);
+    if (this.o.isPaused?.()) return `drives of ${back.join(", ")} are back, but automatic actions are paused`;
     if (!this.o.isLeader()) {
       // If the leader dies before it has healed them, MinIO's scanner still does.
       for (const peer of back) this.unhealed.delete(peer);
       return `drives of ${back.join(", ")} are back; the leader heals them`;
     }
     await this.o.heal(signal);
+    this.o.onHeal?.(`drives of ${back.join(", ")} have returned`);
     for (const peer of back) this.unhealed.delete(peer);
     return `healed MinIO after ${back.join(", ")} returned`;
   }

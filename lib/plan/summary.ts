@@ -5,15 +5,17 @@ import type {
   BackupsSpec,
   ClusterSpec,
   MinioStorage,
+  PeerSpec,
   QueueSpec,
   RoleName,
   StorageSpec,
 } from "../cluster/spec";
+import { memoryShares } from "../cluster/shares";
 import { poolFacts, type PoolFacts } from "../cluster/storage-facts";
 import { familyOf } from "../cluster/version";
 import { firewallLink } from "./firewall";
 import { driveOnPeerText, NO_LOSSES, poolsNow, resilience, type Losses } from "./resilience";
-import { count, fewOf } from "./text";
+import { count, fewOf, peersText } from "./text";
 
 /** What the layout survives, one line a layer, for a plan; with `lost`, what it survives besides that, for `status`. */
 export function summary(spec: ClusterSpec, lost = NO_LOSSES): string[] {
@@ -24,6 +26,7 @@ export function summary(spec: ClusterSpec, lost = NO_LOSSES): string[] {
     ...storageLines(spec, lost),
     queueLine(spec.queue),
     milvusLine(spec),
+    ...memoryLines(spec),
   ];
 }
 
@@ -95,6 +98,30 @@ function milvusLine(spec: ClusterSpec): string {
     return `Milvus: one process on ${spec.peers[0]!.name}; while that peer is away nothing is served`;
   const roles = roleNames(familyOf(spec.version)).map((role) => roleText(spec, role));
   return `Milvus: ${roles.join(", ")}; ${replicasText(spec)}`;
+}
+
+const MEMORY = "memory limits";
+
+/** One line for each distinct set of roles. */
+function memoryLines(spec: ClusterSpec): string[] {
+  if (!spec.resourceShares) return [];
+  const limitsOn = (peer: PeerSpec): string =>
+    [...memoryShares(spec, peer)]
+      .map(([role, percent]) => {
+        const { memoryMb } = spec.resources[role] ?? {};
+        return `${role} ${memoryMb ? `${memoryMb} MiB` : `${percent}%`}`;
+      })
+      .join(", ");
+  const all = spec.peers.map(limitsOn);
+  return [...new Set(all)].filter(Boolean).map((limits) => {
+    const names = spec.peers.filter((_, i) => all[i] === limits).map(({ name }) => name);
+    return `${MEMORY} on ${peersText(names, spec)}: ${limits}`;
+  });
+}
+
+/** Whether the lines of `summary` describe a cluster with resource shares. */
+export function showsShares(lines: readonly unknown[]): boolean {
+  return lines.some((line) => String(line).startsWith(MEMORY));
 }
 
 function replicasText(spec: ClusterSpec): string {

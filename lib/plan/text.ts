@@ -16,6 +16,24 @@ export function count(n: number, noun: string): string {
   return `${n} ${noun}${n === 1 ? "" : "s"}`;
 }
 
+export function linkText({
+  from,
+  to,
+  lossPercent,
+}: {
+  from: string;
+  to: string;
+  lossPercent: number;
+}): string {
+  return lossPercent >= 100
+    ? `${from} can't reach ${to}`
+    : `${lossPercent} % packet loss between ${from} and ${to}`;
+}
+
+export function pauseText({ since, reason }: { since: string; reason?: string }): string {
+  return `automatic actions are off since ${since.slice(0, 19).replace("T", " ")} UTC${reason ? `: ${reason}` : ""}`;
+}
+
 /** All peers of a spec. */
 export function everyone(spec: Peers): string {
   return peersText(namesOf(spec.peers), spec);

@@ -8,8 +8,9 @@ import { COMPOSE_PROJECT } from "../cluster/paths";
 import { poolWith } from "../cluster/pool";
 import { pulsarFailover } from "../cluster/queue";
 import { rolesOf } from "../cluster/roles";
+import { memoryMbOf, memoryShares, priorityOf } from "../cluster/shares";
 import { masked } from "../cluster/secrets";
-import type { ClusterSpec, Limits, PeerSpec } from "../cluster/spec";
+import type { ClusterSpec, Component, PeerSpec } from "../cluster/spec";
 import { isIp, isIPv6 } from "../cluster/validators";
 import { type EtcdMember, etcdService } from "./etcd";
 import { anchored, type RenderedFile, toYaml, yamlFile } from "./file";
@@ -41,7 +42,7 @@ export function composeFile(spec: ClusterSpec, peer: PeerSpec, joins?: readonly 
   const own = peerServices(spec, peer);
   const all = joins && own.etcd ? { ...own, etcd: etcdService(spec, peer, joins) } : own;
   const services = Object.entries(all).map(([name, service]) => {
-    const defined = definition(spec, name, service);
+    const defined = definition(spec, peer, name, service);
     const { command = [], bootstrap = [] } = service;
     const started = bootstrap.length === 0 ? {} : { command: [...command, ...bootstrap] };
     const labels = { [FINGERPRINT_LABEL]: fingerprint(defined) };
@@ -81,12 +82,12 @@ export interface Definition {
 /** Definition of each service of a peer. */
 export function definitions(spec: ClusterSpec, peer: PeerSpec): Record<string, Definition> {
   const services = Object.entries(peerServices(spec, peer));
-  return Object.fromEntries(services.map(([name, service]) => [name, definition(spec, name, service)]));
+  return Object.fromEntries(services.map(([name, service]) => [name, definition(spec, peer, name, service)]));
 }
 
-function definition({ resources }: ClusterSpec, name: string, service: Service): Definition {
+function definition(spec: ClusterSpec, peer: PeerSpec, name: string, service: Service): Definition {
   return {
-    container: composeService(name, service, resources[service.component]),
+    container: composeService(name, service, limitsOf(spec, peer, service.component)),
     reads: service.reads ?? null,
   };
 }
@@ -103,7 +104,7 @@ export function containerName(service: string): string {
 }
 
 /** The definition of a container, without what a running one doesn't need: names of other peers, and arguments for an empty data directory. */
-function composeService(name: string, service: Service, limits: Limits = {}): object {
+function composeService(name: string, service: Service, limits: object): object {
   return {
     container_name: containerName(name),
     image: service.image,
@@ -113,8 +114,7 @@ function composeService(name: string, service: Service, limits: Limits = {}): ob
     network_mode: "host",
     volumes: volumes(service),
     tmpfs: service.tmpfs,
-    mem_limit: limits.memoryMb && `${limits.memoryMb}m`,
-    cpus: limits.cpus,
+    ...limits,
     read_only: true,
     cap_drop: ["ALL"],
     cap_add: service.capabilities,
@@ -130,6 +130,26 @@ function composeService(name: string, service: Service, limits: Limits = {}): ob
     },
     logging: { driver: "json-file", options: { "max-size": "10m", "max-file": "3" } },
   };
+}
+
+function limitsOf(spec: ClusterSpec, peer: PeerSpec, component: Component): object {
+  const { memoryMb, cpus } = spec.resources[component] ?? {};
+  const percent = memoryShares(spec, peer).get(component);
+  const { cpuShares, oomScoreAdj } = priorityOf(spec, component);
+  return {
+    mem_limit: memoryMb ? `${memoryMb}m` : percent && `${percent}%`,
+    cpus,
+    cpu_shares: cpuShares,
+    oom_score_adj: oomScoreAdj,
+  };
+}
+
+/** Compose knows no percentages, and a plan doesn't know a VM's memory. So each daemon replaces them when it writes the file. */
+export function withMemory(file: RenderedFile, totalBytes: number): RenderedFile {
+  if (file.name !== COMPOSE_FILE) return file;
+  const limit = (_: string, percent: string): string =>
+    `mem_limit: ${memoryMbOf(Number(percent), totalBytes)}m`;
+  return { ...file, content: file.content.replace(/mem_limit: "?(\d+)%"?/g, limit) };
 }
 
 /** By default, Docker creates a missing directory, so data would go to the wrong disk. */

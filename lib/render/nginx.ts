@@ -6,6 +6,8 @@ import { poolPeers } from "../cluster/pool";
 import { ETCD_LOCAL_PORT } from "../cluster/ports";
 import { peersWith } from "../cluster/roles";
 import type { ClusterSpec, MinioStorage, PeerSpec } from "../cluster/spec";
+import { isIPv6 } from "../cluster/validators";
+import { listensOnVirtualIp, virtualAddress } from "../cluster/virtual-ip";
 import type { Service } from "./service";
 
 export const NGINX_CONF = "nginx.conf";
@@ -27,6 +29,8 @@ export function nginxService(spec: ClusterSpec): Service {
     component: "nginx",
     image: spec.images.nginx,
     files: [`${RENDER_DIR}/${NGINX_CONF}:/etc/nginx/nginx.conf`, `${TLS_DIR}:${TLS_DIR}`],
+    // A reload can't replace listening sockets by a wildcard one on the same port.
+    reads: listensOnVirtualIp(spec) ? { "virtual IP listener": wildcard(spec) } : undefined,
     tmpfs: [SOCKET_DIR, "/tmp"],
     // The master process starts its workers as another user.
     capabilities: ["CHOWN", "SETGID", "SETUID"],
@@ -73,10 +77,10 @@ stream {
 ${directives(milvusServers(spec, peer))}
   }
   server {
-${listens(peer.address, spec.ports.lb)}
+${listens(spec, peer)}
     proxy_pass milvus;
   }
-${etcd(spec, peer)}${spec.storage.kind === "minio" ? minio(spec, spec.storage, peer) : ""}${pulsar(spec, peer)}}
+${otherAddresses(spec)}${etcd(spec, peer)}${spec.storage.kind === "minio" ? minio(spec, spec.storage, peer) : ""}${pulsar(spec, peer)}}
 `;
 }
 
@@ -180,7 +184,28 @@ function directives(list: string[]): string {
   return list.map((directive) => `    ${directive};`).join("\n");
 }
 
-function listens(address: string, port: number): string {
-  const addresses = new Set([address, "127.0.0.1"]);
-  return [...addresses].map((a) => `    listen ${hostPort(a, port)};`).join("\n");
+function listens(spec: ClusterSpec, { address }: PeerSpec): string {
+  const addresses = new Set([
+    address,
+    "127.0.0.1",
+    ...(listensOnVirtualIp(spec) ? [virtualAddress(spec)!] : []),
+  ]);
+  return [...addresses].map((a) => `    listen ${hostPort(a, spec.ports.lb)};`).join("\n");
+}
+
+/**
+ * nginx can't bind the virtual IP while another peer has it. With a wildcard listener it only binds that, and picks the server by each
+ * connection's local address (ngx_stream_core_module, listen). This server closes connections to any other address of the VM.
+ */
+function otherAddresses(spec: ClusterSpec): string {
+  if (!listensOnVirtualIp(spec)) return "";
+  return `  server {
+    listen ${hostPort(wildcard(spec), spec.ports.lb)};
+    return "";
+  }
+`;
+}
+
+function wildcard(spec: ClusterSpec): string {
+  return isIPv6(virtualAddress(spec)!) ? "::" : "0.0.0.0";
 }

@@ -23,18 +23,28 @@ export interface HttpAnswer {
 /** Answers are health reports and similar. */
 const BODY_LIMIT = 4 << 20;
 
+export class HttpTimeout extends Error {}
+
 /** For health and admin endpoints of components, with the cluster's CA and the peer's certificate in `tls`. Without `tls`, it trusts public CAs. */
 export class HttpClient implements Http {
-  constructor(private readonly tls?: { ca: string; cert: string; key: string }) {}
+  private readonly agents: Readonly<Record<"http" | "https", http.Agent | false>>;
+
+  /** `keepAlive` is for polling: a TLS handshake costs ten times as much CPU time as a request. */
+  constructor(
+    private readonly tls?: { ca: string; cert: string; key: string },
+    { keepAlive = false } = {},
+  ) {
+    const pool = { keepAlive };
+    this.agents = { http: keepAlive && new http.Agent(pool), https: keepAlive && new https.Agent(pool) };
+  }
 
   get(url: string, timeoutMs: number): Promise<HttpAnswer> {
     return this.send({ method: "GET", url, timeoutMs });
   }
 
   send({ method, url, headers, body, timeoutMs }: HttpRequest): Promise<HttpAnswer> {
-    const signal = AbortSignal.timeout(timeoutMs);
-    const options = { method, headers, agent: false, signal };
-    return new Promise((resolve, reject) => {
+    let timer: NodeJS.Timeout | undefined;
+    return new Promise<HttpAnswer>((resolve, reject) => {
       const receive = (response: http.IncomingMessage): void => {
         let text = "";
         response.setEncoding("utf8");
@@ -43,12 +53,10 @@ export class HttpClient implements Http {
         response.on("end", () => resolve({ status: response.statusCode ?? 0, body: text }));
       };
       const request = url.startsWith("https:")
-        ? https.request(url, { ...options, ...this.tls }, receive)
-        : http.request(url, options, receive);
-      request.on("error", (error) =>
-        reject(signal.aborted ? new Error(`no answer in ${timeoutMs} ms`) : error),
-      );
-      request.end(body);
-    });
+        ? https.request(url, { method, headers, agent: this.agents.https, ...this.tls }, receive)
+        : http.request(url, { method, headers, agent: this.agents.http }, receive);
+      request.on("error", reject).end(body);
+      timer = setTimeout(() => request.destroy(new HttpTimeout(`no answer in ${timeoutMs} ms`)), timeoutMs);
+    }).finally(() => clearTimeout(timer));
   }
 }

@@ -1,16 +1,17 @@
 /**
  * An ordinary pymilvus program only knows the virtual IP. Whatever happens to the peer that has it, the program continues after some seconds with its
- * automatic retries, and two peers never have the address at the same time.
+ * automatic retries, and two running peers never have the address at the same time.
  */
 import type { Lab, Vm } from "../../lab";
-import { accepts } from "../../lib/daemon/virtual-ip/holder";
+import { tryConnect } from "../../lib/daemon/supervisor/network/connect";
+import { DELETE_TABLES } from "../support/accidents";
 import { AddressWatch } from "../support/address-watch";
 import type { Variation } from "../support/deployment";
 import { eventually } from "../support/eventually";
 import { long, onlyLong } from "../support/long";
 import { onPeer, rootPassword, statusOf, untilHealthy } from "../support/peers";
 import { PymilvusClients } from "../support/pymilvus-clients";
-import { sharedCluster, type SharedCluster } from "../support/shared-cluster";
+import { sharedCluster, type SharedCluster, virtualIpOf } from "../support/shared-cluster";
 
 jest.setTimeout(20 * 60_000);
 
@@ -32,9 +33,12 @@ let address: string;
 beforeAll(async () => {
   cluster = await sharedCluster();
   ({ lab } = cluster);
-  address = lab.host.address.replace(/\d+$/, "10");
+  address = virtualIpOf(lab);
   await apply({});
-  await eventually("a peer has the address", 30_000, async () => (await holder()) !== undefined);
+  expect((await statusOf(lab, lab.vm(1))).virtualIp).toMatchObject({
+    peer: expect.any(String),
+    reachable: true,
+  });
 });
 
 test("clients connect to it", async () => {
@@ -43,12 +47,39 @@ test("clients connect to it", async () => {
   expect(status).toMatch(new RegExp(`virtual IP +${address}, now on peer-\\d`));
 });
 
-test("its forwarding rules are deleted on all peers, as by a reload of the hosts' firewalls", async () => {
-  await Promise.all([1, 2, 3].map((n) => onPeer(lab, n, "nft delete table ip milvus_onprem_virtual_ip")));
-  await eventually("it accepts connections", 10_000, () => accepts(address, 19537), 200);
+test("a reload of the hosts' firewalls changes nothing, and a deleted address is restored", async () => {
+  await Promise.all([1, 2, 3].map((n) => onPeer(lab, n, DELETE_TABLES)));
+  expect(await accepts()).toBe(true);
+  await onPeer(lab, (await holder())!.index, `ip address flush dev eth0 to ${address}`);
+  await eventually("it accepts connections", 10_000, accepts, 200);
 });
 
-// The peer that takes over has lost its rules in the previous test.
+test("all daemons are paused for longer than their leases last, and then restart: clients notice nothing", async () => {
+  const before = await holder();
+  const clients = await client();
+  const watch = await AddressWatch.start(address, lab.vms);
+  const onAll = (what: string): Promise<unknown> =>
+    Promise.all(lab.vms.map(({ index }) => onPeer(lab, index, `docker ${what} milvus-onprem`)));
+  await onAll("pause");
+  await new Promise((resolve) => setTimeout(resolve, AWAY_MS));
+  await onAll("unpause");
+  await onAll("restart");
+  await untilHealthy(lab, lab.vm(1));
+  const { holders } = await watch.stop();
+  const { read, write, lost } = await clients.stop();
+  expect([holders, read.failed, write.failed, lost]).toEqual([[before!.name], [], [], []]);
+});
+
+rarely("the firewall of its peer drops it: status says so, and another peer takes it", async () => {
+  const { index } = (await holder())!;
+  const rule = `INPUT --in-interface eth0 --destination ${address} --jump DROP`;
+  await onPeer(lab, index, `iptables --append ${rule}`);
+  const says = async (): Promise<boolean> => (await statusOf(lab, lab.vm(1))).virtualIp?.reachable === false;
+  await eventually("status says that it is unreachable", 20_000, says, 200);
+  await eventually("it accepts connections", 30_000, accepts, 200);
+  await onPeer(lab, index, `iptables --delete ${rule}`);
+});
+
 test("its peer loses power", async () => {
   await survived({ away: (vm) => lab.kill(vm), back: (vm) => lab.start(vm) });
 });
@@ -119,6 +150,7 @@ async function survived({ away, back, waitMs }: Accident): Promise<void> {
   const isElsewhere = async (): Promise<boolean> => ![undefined, lost].includes(await holder(others[0]));
   await eventually("another peer has the address", 60_000, isElsewhere);
   const now = await holder(others[0]);
+  await eventually("it accepts connections", 10_000, accepts, 200);
   await back(lost);
   await untilHealthy(lab, others[0]!);
   if (long) expect(await holder()).toBe(now); // it doesn't move back
@@ -157,6 +189,10 @@ async function report(
   expect(Math.max(read.longestMs, write.longestMs)).toBeLessThan(waitMs);
 }
 
+async function accepts(): Promise<boolean> {
+  return (await tryConnect(address, 19537)) === "accepted";
+}
+
 async function client(): Promise<PymilvusClients> {
   await untilHealthy(lab, lab.vm(1));
   return PymilvusClients.start({
@@ -173,12 +209,13 @@ async function holder(via = lab.vm(1)): Promise<Vm | undefined> {
   return lab.vms.find(({ index }) => virtualIp?.peer === `peer-${index}`);
 }
 
-/** Moves the address to a peer by stopping all other daemons. */
+/** Moves the address to a peer by stopping all other daemons, and taking it from their VMs. */
 async function moveTo(vm: Vm): Promise<Vm> {
   const others = [1, 2, 3].filter((number) => number !== vm.index);
   const onOthers = (what: string): Promise<unknown> =>
     Promise.all(others.map((number) => onPeer(lab, number, `docker ${what} milvus-onprem`)));
   await onOthers("stop");
+  await Promise.all(others.map((number) => onPeer(lab, number, `ip address flush dev eth0 to ${address}`)));
   await eventually(`${vm.name} has the address`, 60_000, async () => (await holder(vm))?.index === vm.index);
   await onOthers("start");
   await untilHealthy(lab, vm);

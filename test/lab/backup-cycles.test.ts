@@ -7,7 +7,7 @@ import type { BackupsProps } from "../../constructs";
 import { Lab, type Vm } from "../../lab";
 import type { Job } from "../../lib/api/wire";
 import { BACKUPS, DRILLS, type Duty } from "../../lib/daemon/backup-schedule";
-import { TICK_MS } from "../../lib/util/watch";
+import { TICK_MS } from "../../lib/util/periodic-task";
 import { dataCentre, type DataCentre } from "../../tools/data-centre";
 import { Daemons } from "../support/daemons";
 import { Deployment } from "../support/deployment";

@@ -168,7 +168,7 @@ describe("the loss of a VM that does not host Pulsar", () => {
     await probe.settled(20, 60_000);
     const killedAt = Date.now();
     await lab.kill(lab.vm(3));
-    await probe.settled(50, 120_000).finally(() => tellOfReleases(probe));
+    await probe.settled(50, 120_000);
     console.log(
       `reads were back after ${probe.outageMs("read", killedAt)} ms, writes after ${probe.outageMs("write", killedAt)} ms`,
     );
@@ -267,15 +267,6 @@ describe("the end", () => {
     }
   });
 });
-
-/** Only a coordinator's log says why it has released a collection. */
-async function tellOfReleases({ released }: Probe): Promise<void> {
-  if (released.length === 0) return;
-  const look =
-    "docker logs milvus-coord 2>&1 | grep -iE 'release|recover|collection not loaded' | tail -n 15 | cut -c 1-400";
-  const logs = await Promise.all([1, 3].map((n) => onPeer(centre.lab, n, look).catch(String)));
-  console.log(`Milvus had released the loaded collection at ${released.join(", ")}:\n${logs.join("\n")}`);
-}
 
 interface MinioInfo {
   info: { servers: { drives: { state: string }[] }[] };

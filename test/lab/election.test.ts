@@ -7,6 +7,7 @@ import { CandidateProcess } from "../support/candidate-process";
 import { EtcdCluster } from "../support/etcd-cluster";
 import { eventually } from "../support/eventually";
 import { long } from "../support/long";
+import { keyFeed } from "../support/key-feed";
 
 jest.setTimeout(10 * 60_000);
 
@@ -136,7 +137,14 @@ async function linked(): ReturnType<EtcdCluster["links"]> {
 function candidate(name: string, over: EtcdMember[] = etcd.members, changes: string[] = []): Election {
   const store = etcd.store(over);
   const onChange = (sentence: string): void => void changes.push(sentence);
-  const election = new Election({ store, key: KEY, candidate: name, ttlSeconds: TTL_SECONDS, onChange });
+  const election = new Election({
+    store,
+    subscribe: keyFeed(store, KEY),
+    key: KEY,
+    candidate: name,
+    ttlSeconds: TTL_SECONDS,
+    onChange,
+  });
   running.push({ stop: () => election.stop().finally(() => store.close()) });
   election.start();
   return election;

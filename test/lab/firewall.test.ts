@@ -1,7 +1,7 @@
 /** The daemons' firewall, as seen from this machine, which is not a peer. */
 import type { Lab } from "../../lab";
 import { connectTcp } from "../../lib/api/peers";
-import { ruleset } from "../../lib/daemon/silence/barrier";
+import { ruleset } from "../../lib/daemon/supervisor/network/barrier";
 import { expectDoneAsShown, startedAt } from "../support/changes";
 import type { Deployment } from "../support/deployment";
 import { eventually } from "../support/eventually";
@@ -84,7 +84,14 @@ test("the daemon restores flushed rules, also beside a named set of Debian 13's 
 });
 
 test("Debian 12's nft can list the sets that a daemon loads to block a dead peer", async () => {
-  const rules = ruleset({ ours: [9000], etcd: 2379 }, { peers: ["198.18.255.1"] });
+  const rules = ruleset({
+    ports: [9000],
+    proxyPort: 19530,
+    unreachable: ["198.18.255.1"],
+    isolated: [],
+    local: [1],
+    avoided: [2],
+  });
   const { code, stdout } = await lab.exec(
     lab.vm(1),
     `docker exec -i milvus-onprem nft -f - && nft list ruleset`,

@@ -4,26 +4,29 @@ import { base } from "../../lab/images/catalogue";
 import { docker } from "../../lab/run";
 import { alertLine } from "../../lib/daemon/alerts/alert";
 import { rolesIn } from "../../lib/cluster/roles";
-import { MaintenanceMarks } from "../../lib/daemon/watchdog/marks";
-import { LIMITS } from "../../lib/daemon/watchdog/rules";
-import { Watchdog } from "../../lib/daemon/watchdog/watchdog";
+import { Holds } from "../../lib/daemon/supervisor/containers/holds";
+import { LIMITS } from "../../lib/daemon/supervisor/containers/limits";
+import { Watchdog } from "../../lib/daemon/supervisor/containers/watchdog";
+import { Tasks } from "../../lib/daemon/supervisor/tasks";
 import { DockerAdapter } from "../../lib/docker/adapter";
 import type { Log } from "../../lib/util/log";
 import { eventually } from "../support/eventually";
 import { specOf } from "../unit/daemon/support";
+import { Rules } from "../unit/supervisor/support";
 
 jest.setTimeout(5 * 60_000);
 
 const PROJECT = "milvus-watchdog-test";
 /** Ten times as fast as normal. */
-const QUICK = { ...LIMITS, tickMs: 1_000, graceMs: 500, firstPauseMs: 5_000, wellMs: 6_000 };
+const QUICK = { ...LIMITS, tickMs: 1_000, graceMs: 500, firstBackoffMs: 5_000, stableMs: 6_000 };
 const IMAGE = imageOf(base);
 /** Ends at once on request. A file makes it unhealthy until it is restarted. */
 const WELL = "trap 'exit 0' TERM; rm -f /sick; sleep infinity & wait";
 
 let lines: string[];
 let sentences: string[];
-let watchdog: Watchdog;
+let stop = async (): Promise<void> => undefined;
+const { components } = new DockerAdapter({ project: PROJECT });
 
 beforeAll(() => buildAll([base]));
 beforeEach(async () => {
@@ -31,7 +34,7 @@ beforeEach(async () => {
   [lines, sentences] = [[], []];
 });
 afterEach(async () => {
-  await watchdog.stop();
+  await stop();
   await removeAll();
 });
 
@@ -73,7 +76,7 @@ test("restarts killed containers, but not those that somebody has stopped", asyn
   await docker("stop", name("coord"));
   await eventually("it runs again", 30_000, async () => (await state("proxy")) === "running");
   await eventually("the stop is known", 20_000, async () =>
-    sentences.at(-1)!.includes("coord: was stopped by hand"),
+    sentences.at(-1)!.includes("coord: was stopped manually"),
   );
   await saidNothingElse();
   expect(await state("coord")).toBe("exited");
@@ -94,19 +97,39 @@ test("starts containers after a reboot in the order of their dependencies", asyn
 /** `settled`: waits until the watchdog has found all containers healthy or starting. */
 async function watch(settled = true): Promise<void> {
   const log = { info: said, warn: said, error: said } as unknown as Log;
-  watchdog = new Watchdog({
+  const now = (): number => performance.now();
+  const watchdog = new Watchdog({
     node: "peer-1",
-    components: new DockerAdapter({ project: PROJECT }).components,
-    roles: rolesIn(specOf("/data")).map(({ name }) => name),
-    marks: new MaintenanceMarks(),
-    backoffs: { load: async () => [], save: async () => undefined },
-    mode: () => "auto",
-    missing: async () => new Map(),
+    components,
+    holds: new Holds(),
+    state: { load: async () => undefined, save: async () => undefined, remove: async () => undefined },
     limits: QUICK,
     log,
+    now,
+    events: { record: () => undefined },
     alerts: { raise: (alert) => void lines.push(alertLine(alert)) },
   });
-  watchdog.start();
+  const [tasks, rules, stopping] = [new Tasks(now, log), new Rules(), new AbortController()];
+  const pass = async (): Promise<void> => {
+    await watchdog.reconcile({
+      roles: rolesIn(specOf("/data")).map(({ name }) => name),
+      mode: "auto",
+      annotate: async (found) => found,
+      missing: async () => new Map(),
+      heldBy: () => undefined,
+    });
+    lines.push(...rules.at(now(), { containers: watchdog.states }));
+  };
+  const timer = setInterval(() => {
+    tasks.run("events", 0, () => watchdog.docker.listen(stopping.signal));
+    tasks.run("watchdog", watchdog.docker.hasPending ? 0 : QUICK.tickMs + 100, pass);
+  }, 100);
+  stop = async () => {
+    clearInterval(timer);
+    stopping.abort();
+    await tasks.settled();
+    await watchdog.settled();
+  };
   if (settled) await eventually("the watchdog has looked", 10_000, async () => sentences.length > 0);
 }
 
@@ -117,7 +140,7 @@ function said(...words: unknown[]): void {
 /** Waits for several ticks. */
 async function saidNothingElse(): Promise<void> {
   const before = [...lines];
-  for (let i = 0; i < 5; i++) await watchdog.tick();
+  await new Promise((resolve) => setTimeout(resolve, 5 * QUICK.tickMs));
   expect(lines).toEqual(before);
 }
 

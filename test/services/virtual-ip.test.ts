@@ -66,22 +66,25 @@ test.each([
 ])("%s", async (_, virtualIp, own) => {
   const address = virtualIp.split("/")[0]!;
   const ask = (): Promise<string> => on("vip-3", "node", "-e", ASK, address);
-  const look = (): Promise<string> => on("vip-3", "node", "/address", "look", virtualIp);
-  expect(await look()).toBe("free");
+  const check = (machine: string): Promise<string> => on(machine, "node", "/address", "check", virtualIp);
+  expect(await check("vip-3")).toBe("free");
   for (const i of [1, 2]) {
-    await inBackground(`vip-${i}`, "server", "node", "-e", SERVE, `peer-${i}`, own(i));
-    await inBackground(`vip-${i}`, "holder", "node", "/address", "hold", virtualIp, `${PORT}`, own(i));
+    // The first peer forwards the address, like a cluster of 0.2.0. The second one listens on it.
+    const [listen, ...forward] = i === 1 ? [own(i), `${PORT}`, own(i)] : ["::"];
+    await inBackground(`vip-${i}`, "server", "node", "-e", SERVE, `peer-${i}`, listen!);
+    await on(`vip-${i}`, "node", "/address", "add", virtualIp, ...forward);
     await eventually(`peer-${i} answers`, 10_000, async () => (await ask()) === `peer-${i}`);
-    expect(await look()).toBe("taken");
-    await signal(`vip-${i}`, "holder", "STOP");
-    // After a second. On a busy machine, a renewal that has already started may still arrive before that.
-    await eventually("its kernel removes the address", 5_000, async () => (await look()) === "free");
+    expect([await check("vip-3"), await check(`vip-${i}`)]).toEqual(["taken", "free"]);
+    await on("vip-3", "node", "/address", "add", virtualIp);
+    expect(await check(`vip-${i}`)).toBe("taken");
+    for (const machine of ["vip-3", `vip-${i}`]) await on(machine, "node", "/address", "remove", virtualIp);
+    expect(await check("vip-3")).toBe("free");
+    await signal(`vip-${i}`, "server", "KILL");
   }
-  for (const i of [1, 2]) for (const name of ["server", "holder"]) await signal(`vip-${i}`, name, "KILL");
 });
 
 test("refuses an address outside of all networks of a machine", async () => {
-  await expect(on("vip-1", "node", "/address", "look", "198.19.0.10/24")).rejects.toThrow(
+  await expect(on("vip-1", "node", "/address", "check", "198.19.0.10/24")).rejects.toThrow(
     "this VM has no network card in the network of 198.19.0.10/24",
   );
 });

@@ -11,6 +11,9 @@ export interface Accident {
 
 const DATA = "/var/lib/milvus-onprem";
 const DRIVE = `${DATA}/minio/drive1`;
+/** What `nft flush ruleset` does to our tables. That command would also break the lab's Docker engines. */
+export const DELETE_TABLES =
+  "nft list tables | grep milvus_onprem | while read -r table; do nft delete $table; done";
 const COMPONENTS = "docker ps --quiet --filter label=com.docker.compose.project=milvus";
 
 /** All kinds of accidents that happen in normal operation. The lab's VMs need their own data disks. */
@@ -19,6 +22,7 @@ export function accidents(lab: Lab, random: Random): readonly Accident[] {
     (script: string) =>
     ({ index }: Vm): Promise<string> =>
       onPeer(lab, index, script);
+  const another = (vm: Vm): Vm => random.pick(lab.vms.filter((other) => other !== vm));
   /** Runs a command with the id of a component's container. */
   const onOneComponent = (command: string) => async (vm: Vm) => {
     const ids = (await on(`${COMPONENTS} | sort`)(vm)).split("\n");
@@ -27,6 +31,19 @@ export function accidents(lab: Lab, random: Random): readonly Accident[] {
   return [
     { name: "power cut", begin: (vm) => lab.kill(vm), end: (vm) => lab.start(vm) },
     { name: "network cut", begin: (vm) => lab.partition(vm), end: (vm) => lab.heal(vm) },
+    {
+      name: "cut link",
+      begin: (vm) => lab.partition(vm, [another(vm)]),
+      end: (vm) => lab.heal(vm),
+    },
+    { name: "one-way cut", begin: (vm) => lab.loseIncoming(vm, 1, [another(vm)]), end: (vm) => lab.heal(vm) },
+    { name: "packet loss", begin: (vm) => lab.loseIncoming(vm, 0.3), end: (vm) => lab.heal(vm) },
+    {
+      name: "stalled daemon",
+      begin: on("docker pause milvus-onprem"),
+      end: on("docker unpause milvus-onprem"),
+    },
+    { name: "firewall reload", begin: on(DELETE_TABLES) },
     { name: "standstill", begin: (vm) => lab.pause(vm), end: (vm) => lab.unpause(vm) },
     { name: "full disk", begin: (vm) => lab.fillDisk(vm, DATA), end: (vm) => lab.freeDisk(vm, DATA) },
     {

@@ -1,18 +1,19 @@
 /**
- * The daemon's code for a virtual IP as a program: `hold 10.0.0.10/24 19537 10.0.0.11` has the address until it is killed, `look
- * 10.0.0.10/24` checks if another machine has it.
+ * The daemon's code for a virtual IP as a program: `add 10.0.0.10/24 [19537 10.0.0.11]`, with a port and address to forward to; `remove
+ * 10.0.0.10/24`, as the next daemon would; and `check 10.0.0.10/24`, which says whether another machine has it.
  */
-import { HostAddress } from "../../lib/daemon/virtual-ip/host-address";
 import { parseVirtualIp } from "../../lib/cluster/virtual-ip";
+import { HostAddress, removeLeftover } from "../../lib/daemon/supervisor/virtual-ip/host-address";
+
+const marker = "/tmp/virtual-ip";
 
 async function main([verb, virtualIp, port, own]: string[]): Promise<void> {
-  const address = new HostAddress(parseVirtualIp(virtualIp!));
-  if (verb === "look") return console.log((await address.isTaken()) ? "taken" : "free");
-  await address.prepare(Number(port), own!);
-  await address.hold();
+  const forwardTo = own === undefined ? undefined : async () => ({ address: own, port: Number(port) });
+  const address = new HostAddress(parseVirtualIp(virtualIp!), { marker, forwardTo });
+  if (verb === "check") return console.log((await address.isTaken()) ? "taken" : "free");
+  if (verb === "remove") return removeLeftover(marker);
+  await address.add();
   await address.announce();
-  console.log("held");
-  setInterval(() => void address.hold(), 300);
 }
 
 void main(process.argv.slice(2));

@@ -2,11 +2,13 @@ import type { Vm } from "../../lab";
 import { run, tryRun } from "../../lab/run";
 
 const EVERY_MS = 50;
+const RESUME_MS = 1_000;
 
-/** Checks several times a second which VMs have an address. It asks their kernels, so this also works if a VM is paused or disconnected. */
+/** Checks several times a second which VMs have an address. It asks their kernels, so this also works if a VM is disconnected. A paused VM is not on the network, and gets a second after it resumes. */
 export class AddressWatch {
   private stopping = false;
   private readonly seen: { readonly at: number; readonly holders: readonly string[] }[] = [];
+  private readonly pausedAt = new Map<string, number>();
   private readonly loop: Promise<void>;
 
   private constructor(
@@ -23,8 +25,8 @@ export class AddressWatch {
     return new AddressWatch(address, new Map(await Promise.all(pids)));
   }
 
-  /** Longest time in which no VM had the address, and times at which more than one had it. */
-  async stop(): Promise<{ longestVacancyMs: number; doubles: string[] }> {
+  /** Longest time in which no VM had the address, times at which more than one had it, and each state that was seen. */
+  async stop(): Promise<{ longestVacancyMs: number; doubles: string[]; holders: string[] }> {
     this.stopping = true;
     await this.loop;
     let [longestVacancyMs, lastAt] = [0, this.seen[0]!.at];
@@ -33,7 +35,11 @@ export class AddressWatch {
       if (holders.length > 0) lastAt = at;
     }
     const doubles = this.seen.filter(({ holders }) => holders.length > 1);
-    return { longestVacancyMs, doubles: doubles.map(({ holders }) => holders.join()) };
+    return {
+      longestVacancyMs,
+      doubles: doubles.map(({ holders }) => holders.join()),
+      holders: [...new Set(this.seen.map(({ holders }) => holders.join()))],
+    };
   }
 
   private async watch(): Promise<void> {
@@ -45,7 +51,9 @@ export class AddressWatch {
   }
 
   private async holds([name, pid]: [string, string]): Promise<string[]> {
-    const { stdout } = await tryRun("nsenter", ["--target", pid, "--net", "ip", "-oneline", "address"]);
+    const { stdout } = await tryRun("nsenter", ["--target", pid, "--net", "ip", "address", "show", "eth0"]);
+    if (stdout.includes("NOARP")) this.pausedAt.set(name, Date.now());
+    if (Date.now() - (this.pausedAt.get(name) ?? 0) < RESUME_MS) return [];
     return stdout.includes(` ${this.address}/`) ? [name] : [];
   }
 }

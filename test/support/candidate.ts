@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import { Election } from "../../lib/daemon/election/election";
 import { EtcdAdapter } from "../../lib/etcd/adapter";
 import type { EtcdMember, EtcdTls } from "../../lib/etcd/client";
+import { keyFeed } from "./key-feed";
 
 export interface CandidateStart {
   readonly name: string;
@@ -42,7 +43,14 @@ function run({
     const term = / leads in term (\d+)/.exec(sentence)?.[1];
     if (term) void write(`${key}-acts`, term).then((done) => done && tell({ acts: term }));
   };
-  const election = new Election({ store, key, candidate: name, ttlSeconds, onChange });
+  const election = new Election({
+    store,
+    subscribe: keyFeed(store, key),
+    key,
+    candidate: name,
+    ttlSeconds,
+    onChange,
+  });
   election.start();
   return async (order) => {
     if (order.do === "stepDown") await election.stepDown();

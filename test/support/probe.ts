@@ -4,9 +4,6 @@ import { CHANNEL_OPTIONS } from "../../lib/milvus/client";
 const DIM = 16;
 const CALL_MS = 3_000;
 const PAUSE_MS = 100;
-const LOAD_MS = 30_000;
-/** A query coordinator that has just taken over answers "not loaded" until it has checked its nodes. */
-const UNLOADED_MS = 10_000;
 
 /** Results of one loop of calls through one load balancer. Times are in milliseconds since 1970. */
 export interface Trace {
@@ -41,7 +38,7 @@ const vector = (id: number): number[] => Array.from({ length: DIM }, (_, i) => M
 
 /**
  * A client that never stops. Through each of the load balancers, it inserts rows with its own ids, reads them with strong consistency, and
- * records all failed calls. At the end, it checks all acknowledged rows by id.
+ * records all failed calls. It repairs nothing. At the end, it checks all acknowledged rows by id.
  */
 export class Probe {
   private readonly acknowledged = new Set<number>();
@@ -49,10 +46,7 @@ export class Probe {
   private readonly traces: Trace[] = [];
   private readonly loops: Promise<void>[] = [];
   private stopping = false;
-  private loading: Promise<void> | undefined;
   private nextId = 1;
-  /** Times at which Milvus had forgotten that the collection was loaded, with the error of loading it again: see docs/failover.md. */
-  readonly released: string[] = [];
   /** Ids of rows that `stop` has found although they were deleted. */
   returned: number[] = [];
 
@@ -211,8 +205,6 @@ export class Probe {
       } catch (error) {
         const reason = reasonOf(error);
         trace.failures.push({ at, endedAt: Date.now(), reason });
-        const isUnloaded = reason.includes("collection not loaded");
-        if (isUnloaded && Date.now() - trace.lastAt > UNLOADED_MS) await this.loadAgain(trace.endpoint);
         // Not awaited, because it waits for the server's answer to the failed call.
         void client.closeConnection().catch(() => undefined);
         client = this.client(trace.endpoint);
@@ -220,29 +212,6 @@ export class Probe {
       await new Promise((r) => setTimeout(r, this.o.pauseMs ?? PAUSE_MS));
     }
     await client.closeConnection().catch(() => undefined);
-  }
-
-  /**
-   * Loads the collection again, as an application must: a new query coordinator sometimes forgets that it was loaded. One loop does it for
-   * all, and first releases the collection.
-   */
-  private loadAgain(endpoint: string): Promise<void> {
-    this.loading ??= this.load(endpoint)
-      .then(() => "", reasonOf)
-      .then((problem) => void this.released.push(`${new Date().toISOString()}${problem && ` (${problem})`}`))
-      .finally(() => (this.loading = undefined));
-    return this.loading;
-  }
-
-  private async load(endpoint: string): Promise<void> {
-    const { collection: collection_name, replicas: replica_number } = this.o;
-    const client = this.client(endpoint, LOAD_MS);
-    try {
-      await bounded(must(client.releaseCollection({ collection_name })), LOAD_MS);
-      await bounded(must(client.loadCollectionSync({ collection_name, replica_number })), LOAD_MS);
-    } finally {
-      await client.closeConnection().catch(() => undefined);
-    }
   }
 
   private async write(client: MilvusClient): Promise<void> {

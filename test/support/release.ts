@@ -7,6 +7,9 @@ import { ROOT } from "../../tools/exec";
 /** Version 0.1.0, whose clusters have MinIO and etcd 3.5.21. */
 export const FIRST_RELEASE = "3f7fc062a5f51cde55d2c74720b536e5a4955c23";
 
+/** Version 0.2.0. */
+export const SECOND_RELEASE = "8abd734548e86c4fc98940958de89ff7630bc811";
+
 /** Whether the checkout has a commit. A shallow clone lacks older ones. */
 export function hasCommit(commit: string): boolean {
   return spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: ROOT }).status === 0;

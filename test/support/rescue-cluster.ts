@@ -17,7 +17,7 @@ import type { Adapters } from "../../lib/daemon/forming/step";
 import type { TaskContext } from "../../lib/daemon/tasks/task";
 import { keepRevocationList } from "../../lib/daemon/identity/revoked";
 import { TokenInForce } from "../../lib/daemon/identity/token";
-import { MaintenanceMarks } from "../../lib/daemon/watchdog/marks";
+import { Holds } from "../../lib/daemon/supervisor/containers/holds";
 import { createCa, issuePeerCert, type CertifiedKey } from "../../lib/pki";
 import { etcdService } from "../../lib/render/etcd";
 import { dataDir } from "../../lib/cluster/disks";
@@ -109,7 +109,7 @@ export class RescueCluster {
 
 export class RescuePeer {
   private readonly token: TokenInForce;
-  private readonly marks = new MaintenanceMarks();
+  private readonly holds = new Holds();
   private readonly spec: ClusterSpec;
   private close: (() => Promise<void>) | undefined;
 
@@ -216,7 +216,7 @@ export class RescuePeer {
   }
 
   taskContext(signal: AbortSignal): TaskContext {
-    const { config, spec, marks, token } = this;
+    const { config, spec, holds, token } = this;
     const nobody = (): never => {
       throw new Error("a rescue needs no secrets, and removes no peer");
     };
@@ -225,7 +225,7 @@ export class RescuePeer {
     const certificates = undefined as unknown as TaskContext["certificates"];
     const asked = { secrets: nobody, stage: nobody, forget: nobody, beforeStop: nobody, leave: nobody };
     const own = { token, certificates, ...asked };
-    return { config, spec, adapters, marks, ...own, signal };
+    return { config, spec, adapters, holds, ...own, signal };
   }
 }
 

@@ -9,8 +9,13 @@ export interface SharedCluster {
   readonly deployment: Deployment;
 }
 
+type Wanted = Variation | ((lab: Lab) => Variation);
+
+/** A free address in the lab's network. */
+export const virtualIpOf = (lab: Lab): string => lab.host.address.replace(/\d+$/, "10");
+
 /** A healthy cluster of three peers: the one that the last test file has left if it can be made healthy again, otherwise a new one. */
-export async function sharedCluster(variation?: Variation): Promise<SharedCluster> {
+export async function sharedCluster(variation?: Wanted): Promise<SharedCluster> {
   const found = await Lab.attach(SHARED)
     .then(() => deployed(Deployment.open, variation))
     .catch((error: Error) => console.log(`a new cluster is needed: ${error.message}`));
@@ -19,11 +24,11 @@ export async function sharedCluster(variation?: Variation): Promise<SharedCluste
   return deployed(Deployment.create, variation);
 }
 
-async function deployed(deploymentOf: typeof Deployment.open, variation?: Variation): Promise<SharedCluster> {
+async function deployed(deploymentOf: typeof Deployment.open, variation?: Wanted): Promise<SharedCluster> {
   const centre = await dataCentre({ name: SHARED });
   const { lab } = centre;
   const deployment = deploymentOf(SHARED, centre);
-  await deployment.synth(variation);
+  await deployment.synth(typeof variation === "function" ? variation(lab) : variation);
   await deployment.must("apply", "-input=false", "-no-color", "-auto-approve");
   await untilHealthy(lab, lab.vm(1));
   return { lab, deployment };

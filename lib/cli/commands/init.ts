@@ -10,7 +10,7 @@ import { ALERT_FORMATS, type ClusterSpec, WATCHDOG_MODES } from "../../cluster/s
 import { checkNewPeerName, checkWebhookUrl } from "../../cluster/validators";
 import { type PendingCluster, PENDING_CLUSTER_FILE } from "../../daemon/joining/pending-cluster";
 import { joinTokenFor, joinTokenSeal } from "../../daemon/joining/join-request";
-import { obstacleTo } from "../../daemon/virtual-ip/host-address";
+import { obstacleTo } from "../../daemon/supervisor/virtual-ip/host-address";
 import { cleanHost, type Machine, type PeerPapers } from "../../host";
 import { collect, wholeNumber } from "../arguments";
 import { unquoted } from "../../util/user-text";

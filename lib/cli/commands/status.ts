@@ -5,10 +5,12 @@ import type {
   PeerStatus,
   StatusReply,
   StorageCapacity,
+  VirtualIpStatus,
 } from "../../api/wire";
 import { parseVirtualIp } from "../../cluster/virtual-ip";
 import { type Disk, diskText } from "../../plan/disk";
 import { driveText } from "../../plan/resilience";
+import { linkText, pauseText } from "../../plan/text";
 import { clusterCommand } from "../cluster-command";
 import { EXIT } from "../exit";
 import { duration } from "../format";
@@ -83,7 +85,7 @@ export function statusExit({ health }: StatusReply): number {
 /** For people. */
 export function statusText(reply: StatusReply): string {
   const { cluster, leader, endpoints, virtualIp, waitingFor, health, peers, resilience, capacity } = reply;
-  const service = serviceText(reply, Date.now());
+  const service = serviceText(reply, Date.now()) ?? (health === "degraded" ? "not checked yet" : undefined);
   const name = cluster
     ? `${cluster.name}, Milvus ${cluster.version}, generation ${cluster.generation}`
     : "none";
@@ -91,6 +93,7 @@ export function statusText(reply: StatusReply): string {
     ["cluster", name],
     ["health", tinted(health)],
     ...(service === undefined ? [] : [["service", service] as const]),
+    ...supervisorFacts(reply),
     ...(waitingFor === undefined ? [] : [["waits for", waitingFor] as const]),
     ["leader", leader ? `${leader.peer} (term ${leader.term})` : "none"],
     ...(virtualIp ? [["virtual IP", virtualIpText(virtualIp)] as const] : []),
@@ -104,12 +107,29 @@ export function statusText(reply: StatusReply): string {
   return `${head}\n\n${table(["peer", "address", "state", "component", "health", "detail"], peers.flatMap(peerRows))}`;
 }
 
-function virtualIpText({ address, peer }: NonNullable<StatusReply["virtualIp"]>): string {
-  return `${parseVirtualIp(address).address}, ${peer === undefined ? "which no peer has now" : `now on ${peer}`}`;
+function virtualIpText({ address, peer, reachable, error }: VirtualIpStatus): string {
+  const vacant = reachable ? "on a peer whose daemon is down" : "which no peer has now";
+  const where = peer === undefined ? vacant : error ? `unreachable: ${error}` : `now on ${peer}`;
+  return `${parseVirtualIp(address).address}, ${where}`;
+}
+
+function supervisorFacts({
+  brokenLinks = [],
+  outOfService: out,
+  paused,
+}: StatusReply): (readonly [string, string])[] {
+  return [
+    ...brokenLinks.map((link, i) => [i === 0 ? "network" : "", linkText(link)] as const),
+    ...(out
+      ? [["out of service", `${out.peer}, until its links are good again (${out.reason})`] as const]
+      : []),
+    ...(paused ? [["paused", pauseText(paused)] as const] : []),
+  ];
 }
 
 function errorFacts(peers: readonly PeerStatus[]): (readonly [string, string])[] {
-  return peers.flatMap(({ name, firewallError, probeError }) => [
+  return peers.flatMap(({ name, firewallError, probeError, pressure }) => [
+    ...(pressure ? [["pressure", `${pressure.join(" and ")} on ${name}`] as const] : []),
     ...(firewallError ? [["firewall", `not loaded on ${name}: ${firewallError}`] as const] : []),
     ...(probeError ? [["probe", `can't run on ${name}: ${probeError}`] as const] : []),
   ]);

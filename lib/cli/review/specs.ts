@@ -1,6 +1,8 @@
 import { markIn } from "../../cluster/secrets";
 import type { ClusterSpec, Problem } from "../../cluster/spec";
+import type { Predates } from "../../cluster/new-defaults";
 import { showsNoFirewall } from "../../plan/firewall";
+import { showsShares } from "../../plan/summary";
 import { knownHoles } from "../../plan/holes";
 import { type DraftModel, UNKNOWN, type Value } from "../../provider/framework";
 import { desired } from "../../provider/resources/cluster/desired";
@@ -19,13 +21,13 @@ export interface Specs {
 }
 
 export function specsOf({ before, after, unknown }: ClusterChange): Specs {
-  const wanted = after && specOf(after, unknown, addressesOf(before), isOpen(after) ?? isOpen(before));
+  const wanted = after && specOf(after, unknown, addressesOf(before), predatesIn(after, before));
   const ids = idsOf(before, {});
   // A peer whose address isn't known yet is assumed to keep its VM.
   const others = [...idsOf(after, unknown)].filter(
     ([name, id]) => ids.has(name) && ids.get(name) !== id && !wanted?.unknownAddresses.includes(name),
   );
-  const old = before && specOf(before, {}, new Map(), isOpen(before)).spec;
+  const old = before && specOf(before, {}, new Map(), predatesIn(before)).spec;
   return {
     before: old,
     after: wanted?.spec && withOthers(wanted.spec, new Set(others.map(([name]) => name))),
@@ -34,9 +36,15 @@ export function specsOf({ before, after, unknown }: ClusterChange): Specs {
   };
 }
 
-/** The firewall's default depends on the cluster's history, which only shows in `links`. Undefined if they are unknown. */
-function isOpen(values: Values | undefined): boolean | undefined {
-  return Array.isArray(values?.links) ? showsNoFirewall(values.links) : undefined;
+/** Some defaults depend on the cluster's history, which only shows in computed attributes. The first known one counts. */
+function predatesIn(...all: (Values | undefined)[]): Predates {
+  const known = (name: string): unknown[] | undefined =>
+    all.map((values) => values?.[name]).find(Array.isArray);
+  const [links, resilience] = [known("links"), known("resilience")];
+  return {
+    firewall: links && showsNoFirewall(links),
+    resourceShares: resilience && !showsShares(resilience),
+  };
 }
 
 /** Ids of the milvus_peers by the names of the peers; undefined if they are not known yet. */
@@ -64,7 +72,7 @@ function specOf(
   values: Values,
   unknown: Values,
   known: ReadonlyMap<string, string | undefined>,
-  predates?: boolean,
+  predates: Predates,
 ): Told {
   const draft = draftOf(values, unknown);
   const peers = Array.isArray(draft.peers) ? (draft.peers as Record<string, unknown>[]) : [];

@@ -97,6 +97,7 @@ export function templateOf(o: TemplateOptions, self: string, daemonImage: string
     config: mapped(Object.fromEntries(open), configValue),
     secretConfig: secretSettings(o.config).map(([key]) => key),
     virtualIp: o.vip,
+    resourceShares: true,
     security: { internalPorts: o.internalPorts ?? "closed", metricsNetworks: o.metricsNetwork },
     control: { watchdog: o.watchdog, alertFormat: o.alertFormat },
   };

@@ -142,7 +142,9 @@ export const control = z.strictObject({
   jobRetentionDays: whole(1, 3650).default(30).describe("Days that finished jobs stay in the list."),
   watchdog: oneOf(WATCHDOG_MODES)
     .default("auto")
-    .describe("`auto` restarts containers that are unhealthy; `monitor` only reports them."),
+    .describe(
+      "`auto` restarts unhealthy containers, and isolates peers that are dead or badly connected. `monitor` only reports them: see docs/automatic-actions.md.",
+    ),
   alertFormat: oneOf(ALERT_FORMATS)
     .default("alertmanager")
     .describe("Format of the alerts that are posted to the webhook."),
@@ -171,6 +173,12 @@ export const settings = z.strictObject({
     .describe(
       "Limits on memory and CPUs, e.g. `{ query: { memoryMb: 8192, cpus: 2 } }`. A limit holds for the component on each peer that runs it.",
     ),
+  resourceShares: optional(
+    z.boolean(),
+    "`true`; `false` for a cluster that was formed before 0.3.0",
+  ).describe(
+    "Limits each Milvus role to a share of its VM's memory, unless `resources` has a limit for it, and gives etcd and nginx priority for CPU time and against the OOM killer: see docs/choosing-a-layout.md.",
+  ),
   security: security
     .prefault({})
     .describe("How connections of clients and between roles are protected: see docs/hardening.md."),

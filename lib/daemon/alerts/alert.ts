@@ -1,6 +1,14 @@
 export type AlertName =
   | "PEER_DOWN_ALERT"
   | "PEER_UP_ALERT"
+  | "LINK_DOWN_ALERT"
+  | "LINK_UP_ALERT"
+  | "OUT_OF_SERVICE_ALERT"
+  | "IN_SERVICE_ALERT"
+  | "PRESSURE_ALERT"
+  | "PRESSURE_OK_ALERT"
+  | "PAUSED_ALERT"
+  | "UNPAUSED_ALERT"
   | "SERVICE_DOWN_ALERT"
   | "SERVICE_UP_ALERT"
   | "PROBE_DOWN_ALERT"
@@ -43,11 +51,21 @@ export interface Alert {
   readonly sinceMs?: number;
   /** The alert that this one ends. */
   readonly resolves?: AlertName;
+  /** Of that alert. @default "critical" */
+  readonly resolvedSeverity?: Severity;
 }
 
 /** Takes alerts; never blocks and never throws. */
 export interface AlertSink {
   raise(alert: Alert): void;
+}
+
+const IDENTITY = ["node", "peer", "ip", "component", "disk", "address", "key"];
+
+/** The fields that tell alerts of one name apart, so that an alert finds the one that it resolves. */
+export function identityOf(fields: Alert["fields"]): Record<string, string> {
+  const identity = Object.entries(fields).filter(([key]) => IDENTITY.includes(key));
+  return Object.fromEntries(identity.map(([key, value]) => [key, String(value)]));
 }
 
 /** `NAME key=value …`: logfmt after the word, so that a value with a space is quoted. */

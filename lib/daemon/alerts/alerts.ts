@@ -1,7 +1,7 @@
 import type { AlertFormat } from "../../cluster/spec";
 import type { Log } from "../../util/log";
 import type { Redactor } from "../../util/redact";
-import { alertLine, type Alert, type AlertName, type AlertSink } from "./alert";
+import { alertLine, identityOf, type Alert, type AlertName, type AlertSink } from "./alert";
 import type { Webhook } from "./webhook";
 
 export interface AlertsOptions {
@@ -49,28 +49,20 @@ const OPEN_MS = 24 * 3600_000;
 /** Something that happens once: long enough to be grouped and sent. */
 const ONCE_MS = 5 * 60_000;
 const ONCE: readonly AlertName[] = ["COMPONENT_RESTART", "VIRTUAL_IP_ALERT", "JOB_CRASH_ALERT"];
-/** Fields that tell alerts apart, so that an alert finds the one that it resolves. The other fields are in the description. */
-const IDENTITY = ["node", "ip", "component", "disk", "address", "key"];
 
 /** The body of POST /api/v2/alerts. */
 function alertmanager(alert: Alert, cluster: string): object {
   const { name, resolves, fields, summary, sinceMs = 0 } = alert;
-  const identity = Object.entries(fields).filter(([key]) => IDENTITY.includes(key));
-  const labels = Object.fromEntries(identity.map(([key, value]) => [key, String(value)]));
+  // A resolution needs the labels of the alert that it resolves, and the severity is one of them.
+  const severity = resolves ? (alert.resolvedSeverity ?? "critical") : alert.severity;
   const nowMs = Date.now();
   const posted = {
-    labels: { alertname: resolves ?? name, cluster, severity: severityOf(alert), ...labels },
+    labels: { alertname: resolves ?? name, cluster, severity, ...identityOf(fields) },
     annotations: { summary, description: alertLine(alert) },
     startsAt: new Date(nowMs - sinceMs).toISOString(),
     endsAt: new Date(nowMs + lastsMs(alert)).toISOString(),
   };
   return [posted];
-}
-
-/** An end needs the labels of the alert that it resolves, and the severity is one of them. */
-function severityOf({ severity, resolves }: Alert): string {
-  if (resolves === "DISK_FILLING_ALERT") return "warning";
-  return resolves ? "critical" : severity;
 }
 
 function lastsMs({ name, resolves }: Alert): number {

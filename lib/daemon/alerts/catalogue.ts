@@ -1,6 +1,146 @@
-/** All alerts except those about disks, which are in ../disks/disk-watch.ts. docs/alerts.md explains what to do about each. */
+/** The text of all alerts. docs/alerts.md explains what to do about each. */
+import type { BrokenLink, Resource } from "../../api/wire";
 import type { PeerAddress } from "../../cluster/spec";
-import { seconds, type Alert } from "./alert";
+import { type Disk, diskText } from "../../plan/disk";
+import { driveText, type LostDrive } from "../../plan/resilience";
+import { linkText } from "../../plan/text";
+import { identityOf, seconds, type Alert, type AlertName } from "./alert";
+
+type Resolution = [name: AlertName, duration: string, summary: (of: Record<string, string>) => string];
+
+const HAS_SPACE: Resolution = [
+  "DISK_ROOM_ALERT",
+  "after",
+  (of) => `${of.node}: ${of.disk} has free space again`,
+];
+
+/** How each lasting alert ends. */
+const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
+  PEER_DOWN_ALERT: [
+    "PEER_UP_ALERT",
+    "was_down",
+    (of) => `${of.node} (${of.ip}) responds again or was removed`,
+  ],
+  LINK_DOWN_ALERT: [
+    "LINK_UP_ALERT",
+    "was_down",
+    (of) => `the link between ${of.node} and ${of.peer} is no longer broken`,
+  ],
+  OUT_OF_SERVICE_ALERT: ["IN_SERVICE_ALERT", "after", (of) => `${of.node} is no longer out of service`],
+  PRESSURE_ALERT: ["PRESSURE_OK_ALERT", "after", (of) => `${of.node} is no longer under pressure`],
+  PAUSED_ALERT: ["UNPAUSED_ALERT", "after", () => "automatic actions are on again"],
+  SERVICE_DOWN_ALERT: [
+    "SERVICE_UP_ALERT",
+    "was_down",
+    (of) => `clients can read and write through the load balancer of ${of.node} again`,
+  ],
+  VIRTUAL_IP_DOWN_ALERT: [
+    "VIRTUAL_IP_UP_ALERT",
+    "was_down",
+    (of) => `clients can connect to the virtual IP ${of.address} again`,
+  ],
+  PULSAR_DOWN_ALERT: ["PULSAR_UP_ALERT", "was_down", () => "Pulsar responds again"],
+  PROBE_DOWN_ALERT: ["PROBE_UP_ALERT", "was_down", (of) => `the probe of ${of.node} is no longer failing`],
+  FIREWALL_DOWN_ALERT: [
+    "FIREWALL_UP_ALERT",
+    "was_down",
+    (of) => `the firewall of ${of.node} matches the spec again`,
+  ],
+  ETCD_FULL_ALERT: ["ETCD_ROOM_ALERT", "after", (of) => `etcd on ${of.node} accepts writes again`],
+  DISK_FILLING_ALERT: HAS_SPACE,
+  DISK_FULL_ALERT: HAS_SPACE,
+  DRIVE_DOWN_ALERT: [
+    "DRIVE_UP_ALERT",
+    "after",
+    (of) => `MinIO on ${of.node}: drive ${of.disk} has all its data again`,
+  ],
+  COMPONENT_RESTART_LOOP: [
+    "COMPONENT_RESTART_LOOP",
+    "after",
+    (of) => `${of.component} on ${of.node} is stable again`,
+  ],
+};
+
+/** The alert that ends a lasting one. */
+export function resolution(alert: Alert, lastedMs: number): Alert {
+  // A newer release may have persisted an alert that this one doesn't know.
+  const [name, duration, summary] = RESOLUTIONS[alert.name] ?? [alert.name, "after", () => "resolved"];
+  const identity = identityOf(alert.fields);
+  return {
+    name,
+    severity: "info",
+    fields: {
+      ...identity,
+      ...(name === alert.name && { action: "released" }),
+      [duration]: seconds(lastedMs),
+    },
+    summary: `${summary(identity)}, after ${seconds(lastedMs)}`,
+    sinceMs: lastedMs,
+    resolves: alert.name,
+    resolvedSeverity: alert.severity,
+  };
+}
+
+export function linkDown(link: BrokenLink, downMs: number): Alert {
+  return {
+    name: "LINK_DOWN_ALERT",
+    severity: "critical",
+    fields: { node: link.from, peer: link.to, loss: `${link.lossPercent}%`, down_for: seconds(downMs) },
+    summary: linkText(link),
+    sinceMs: downMs,
+  };
+}
+
+export function outOfService(node: string, reason: string): Alert {
+  return {
+    name: "OUT_OF_SERVICE_ALERT",
+    severity: "critical",
+    fields: { node, reason },
+    summary: `${node} is out of service until its links are good again: ${reason}`,
+  };
+}
+
+export function underPressure(node: string, resources: readonly Resource[], forMs: number): Alert {
+  return {
+    name: "PRESSURE_ALERT",
+    severity: "warning",
+    fields: { node, resources: resources.join(","), for: seconds(forMs) },
+    summary: `${node} is under ${resources.join(" and ")} pressure; slow components are not restarted`,
+    sinceMs: forMs,
+  };
+}
+
+export function paused(reason: string | undefined, forMs: number): Alert {
+  return {
+    name: "PAUSED_ALERT",
+    severity: "warning",
+    fields: { for: seconds(forMs), ...(reason && { reason }) },
+    summary:
+      "automatic actions are paused, so nothing fails over. To resume them, run: milvus-onprem unpause",
+    sinceMs: forMs,
+  };
+}
+
+export function lowDisk(name: "DISK_FILLING_ALERT" | "DISK_FULL_ALERT", node: string, disk: Disk): Alert {
+  const { path, freeBytes: free, totalBytes: size, freeInodes, fullAt } = disk;
+  const inodes = freeInodes === undefined ? undefined : { free_inodes: freeInodes };
+  return {
+    name,
+    severity: name === "DISK_FULL_ALERT" ? "critical" : "warning",
+    fields: { node, disk: path, free, size, ...inodes, ...(fullAt && { full_at: fullAt }) },
+    summary: `${node}: ${diskText(disk)}`,
+  };
+}
+
+export function driveDown(drive: LostDrive): Alert {
+  const { peer: node, path: disk, state } = drive;
+  return {
+    name: "DRIVE_DOWN_ALERT",
+    severity: "critical",
+    fields: { node, component: "minio", disk, state },
+    summary: `MinIO on ${node}: ${driveText(drive)}; other drives have its data, but you can lose fewer of them now`,
+  };
+}
 
 export function peerDown({ name, address }: PeerAddress, ticks: number, downMs: number): Alert {
   return {
@@ -12,43 +152,14 @@ export function peerDown({ name, address }: PeerAddress, ticks: number, downMs: 
   };
 }
 
-export function peerUp({ name, address }: PeerAddress, wasDownMs: number): Alert {
-  return {
-    name: "PEER_UP_ALERT",
-    severity: "info",
-    fields: { node: name, ip: address, was_down: seconds(wasDownMs) },
-    summary: `${name} (${address}) answers again after ${seconds(wasDownMs)}`,
-    sinceMs: wasDownMs,
-    resolves: "PEER_DOWN_ALERT",
-  };
-}
-
-export type Operation = "read" | "write";
-
 /** `node`: the peer whose load balancer was tried. */
-export function serviceDown(
-  node: string,
-  cannot: readonly Operation[],
-  downMs: number,
-  reason: string,
-): Alert {
+export function serviceDown(node: string, cannot: readonly string[], downMs: number, reason: string): Alert {
   return {
     name: "SERVICE_DOWN_ALERT",
     severity: "critical",
     fields: { node, cannot: cannot.join(" and "), down_for: seconds(downMs), reason },
     summary: `clients have not been able to ${cannot.join(" or ")} through the load balancer of ${node} for ${seconds(downMs)}: ${reason}`,
     sinceMs: downMs,
-  };
-}
-
-export function serviceUp(node: string, wasDownMs: number): Alert {
-  return {
-    name: "SERVICE_UP_ALERT",
-    severity: "info",
-    fields: { node, was_down: seconds(wasDownMs) },
-    summary: `clients can read and write through the load balancer of ${node} again, after ${seconds(wasDownMs)}`,
-    sinceMs: wasDownMs,
-    resolves: "SERVICE_DOWN_ALERT",
   };
 }
 
@@ -61,24 +172,13 @@ export function virtualIpMoved(node: string, address: string): Alert {
   };
 }
 
-export function virtualIpDown(address: string, downMs: number): Alert {
+export function virtualIpDown(address: string, downMs: number, reason: string): Alert {
   return {
     name: "VIRTUAL_IP_DOWN_ALERT",
     severity: "critical",
-    fields: { address, down_for: seconds(downMs) },
-    summary: `no peer has had the virtual IP ${address} for ${seconds(downMs)}: clients can't connect`,
+    fields: { address, down_for: seconds(downMs), reason },
+    summary: `the virtual IP ${address} has been unreachable for ${seconds(downMs)}: ${reason}`,
     sinceMs: downMs,
-  };
-}
-
-export function virtualIpUp(address: string, wasDownMs: number): Alert {
-  return {
-    name: "VIRTUAL_IP_UP_ALERT",
-    severity: "info",
-    fields: { address, was_down: seconds(wasDownMs) },
-    summary: `clients can connect to the virtual IP ${address} again, after ${seconds(wasDownMs)}`,
-    sinceMs: wasDownMs,
-    resolves: "VIRTUAL_IP_DOWN_ALERT",
   };
 }
 
@@ -89,17 +189,6 @@ export function pulsarDown(node: string, downMs: number): Alert {
     fields: { node, component: "pulsar", down_for: seconds(downMs) },
     summary: `Pulsar on ${node} has not answered for ${seconds(downMs)}: writes wait, and so do all reads that aren't eventually consistent`,
     sinceMs: downMs,
-  };
-}
-
-export function pulsarUp(node: string, wasDownMs: number): Alert {
-  return {
-    name: "PULSAR_UP_ALERT",
-    severity: "info",
-    fields: { node, component: "pulsar", was_down: seconds(wasDownMs) },
-    summary: `Pulsar answers again after ${seconds(wasDownMs)}: writes are accepted`,
-    sinceMs: wasDownMs,
-    resolves: "PULSAR_DOWN_ALERT",
   };
 }
 
@@ -120,17 +209,6 @@ export function etcdFull(node: string): Alert {
     severity: "critical",
     fields: { node, component: "etcd" },
     summary: `etcd on ${node} has reached its quota (alarm NOSPACE), so Milvus stands still. To make room, run: milvus-onprem rescue nospace`,
-  };
-}
-
-export function etcdHasRoom(node: string, wasFullMs: number): Alert {
-  return {
-    name: "ETCD_ROOM_ALERT",
-    severity: "info",
-    fields: { node, component: "etcd", after: seconds(wasFullMs) },
-    summary: `etcd on ${node} accepts writes again after ${seconds(wasFullMs)}`,
-    sinceMs: wasFullMs,
-    resolves: "ETCD_FULL_ALERT",
   };
 }
 
@@ -160,17 +238,6 @@ export function restartLoop(failure: Failure, restarts: number, windowMs: number
     severity: "critical",
     fields: { node, component, restarts, window: seconds(windowMs), action: "retrying", reason },
     summary: `${restarts} restarts did not help ${component} on ${node}, so the next ones come less and less often: ${reason}`,
-  };
-}
-
-export function restartLoopOver(node: string, component: string, afterMs: number): Alert {
-  return {
-    name: "COMPONENT_RESTART_LOOP",
-    severity: "info",
-    fields: { node, component, action: "released", after: seconds(afterMs) },
-    summary: `${component} on ${node} runs well again`,
-    sinceMs: afterMs,
-    resolves: "COMPONENT_RESTART_LOOP",
   };
 }
 
@@ -238,17 +305,6 @@ export function probeDown(node: string, downMs: number, reason: string): Alert {
   };
 }
 
-export function probeUp(node: string, wasDownMs: number): Alert {
-  return {
-    name: "PROBE_UP_ALERT",
-    severity: "info",
-    fields: { node, was_down: seconds(wasDownMs) },
-    summary: `the probe of ${node} is no longer failing after ${seconds(wasDownMs)}`,
-    sinceMs: wasDownMs,
-    resolves: "PROBE_DOWN_ALERT",
-  };
-}
-
 export function firewallDown(node: string, downMs: number, reason: string): Alert {
   return {
     name: "FIREWALL_DOWN_ALERT",
@@ -256,17 +312,6 @@ export function firewallDown(node: string, downMs: number, reason: string): Aler
     fields: { node, down_for: seconds(downMs), reason },
     summary: `the daemon of ${node} cannot load the firewall, so its internal ports may be open: ${reason}`,
     sinceMs: downMs,
-  };
-}
-
-export function firewallUp(node: string, wasDownMs: number): Alert {
-  return {
-    name: "FIREWALL_UP_ALERT",
-    severity: "info",
-    fields: { node, was_down: seconds(wasDownMs) },
-    summary: `the firewall of ${node} matches the spec again after ${seconds(wasDownMs)}`,
-    sinceMs: wasDownMs,
-    resolves: "FIREWALL_DOWN_ALERT",
   };
 }
 

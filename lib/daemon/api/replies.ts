@@ -1,7 +1,9 @@
 import { z } from "zod";
 import type {
+  ActionEvent,
   CaReply,
   DriftReply,
+  EventsReply,
   FormProgress,
   HealthReply,
   ImageReply,
@@ -11,6 +13,7 @@ import type {
   JobTypeReply,
   LeaderReply,
   LoadedReply,
+  Pause,
   PeerState,
   ProblemReply,
   RepairReply,
@@ -87,6 +90,23 @@ export const driftReply: z.ZodType<DriftReply> = z
   })
   .meta({ id: "DriftReport" });
 
+export const actionEvent: z.ZodType<ActionEvent> = z
+  .object({ at: isoTime, peer: z.string(), action: z.string(), target: z.string(), reason: z.string() })
+  .meta({ id: "Event" });
+
+export const eventsReply: z.ZodType<EventsReply> = z
+  .object({
+    events: z.array(actionEvent).describe("oldest first"),
+    missing: z
+      .array(z.object({ peer: z.string(), reason: z.string() }))
+      .describe("peers that did not respond"),
+  })
+  .meta({ id: "Events" });
+
+export const pauseReply: z.ZodType<Pause> = z
+  .object({ since: isoTime, reason: z.string().optional() })
+  .meta({ id: "Pause" });
+
 export const repairReply: z.ZodType<RepairReply> = z
   .object({ services: z.array(z.string()).describe("components whose containers were restored") })
   .meta({ id: "Repair" });
@@ -162,6 +182,10 @@ const peer = z
       .string()
       .optional()
       .describe("why its daemon can't check whether clients can read and write"),
+    pressure: z
+      .array(z.enum(["cpu", "memory", "io"]))
+      .optional()
+      .describe("what its VM is short of"),
     firewallError: z.string().optional().describe("why its daemon can't load the firewall"),
     error: z.string().optional().describe("why it could not be asked"),
   })
@@ -175,9 +199,20 @@ export const statusReply: z.ZodType<StatusReply> = z
     leader: z.object({ peer: z.string(), term }).optional(),
     endpoints: z.array(z.string()).describe("host:port of every peer's load balancer"),
     virtualIp: z
-      .object({ address: z.string(), peer: z.string().optional() })
+      .object({
+        address: z.string(),
+        peer: z.string().optional(),
+        reachable: z.boolean().optional().describe("from another peer; absent until one has tried"),
+        error: z.string().optional().describe("why it is unreachable"),
+      })
       .optional()
       .describe("where clients connect, and which peer has that address now"),
+    brokenLinks: z.array(z.object({ from: z.string(), to: z.string(), lossPercent: z.int() })).optional(),
+    outOfService: z
+      .object({ peer: z.string(), reason: z.string() })
+      .optional()
+      .describe("the peer that the others isolate because of broken links"),
+    paused: pauseReply.optional().describe("automatic actions are off"),
     waitingFor: z.string().optional(),
     resilience: z.array(z.string()).describe("what else may fail without an outage, one line per layer"),
     tolerance: z

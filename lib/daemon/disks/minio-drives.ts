@@ -10,6 +10,7 @@ import { Serial } from "../../util/serial";
 import { messageOf } from "../../util/wait";
 import type { HostAdapters } from "../host";
 import type { StoredSecrets } from "../identity/secrets";
+import type { EventSink } from "../supervisor/events";
 
 export interface MinioDrivesOptions {
   /** Name of this peer. */
@@ -19,6 +20,8 @@ export interface MinioDrivesOptions {
   readonly leads: () => boolean;
   /** Whether somebody has stopped the cluster. */
   readonly stopped: () => boolean;
+  readonly isPaused: () => boolean;
+  readonly events: EventSink;
   readonly log: Log;
 }
 
@@ -43,6 +46,8 @@ export class MinioDrives {
       },
       heal: (signal) => minio.heal(nearest[0]!, signal),
       isLeader: this.o.leads,
+      isPaused: this.o.isPaused,
+      onHeal: (reason) => this.o.events.record("heal", "minio", reason),
       log: this.o.log,
     });
     this.healer.start();

@@ -13,14 +13,25 @@ export interface ElectionOptions {
   readonly candidate: string;
   /** Seconds after which a dead leader can be succeeded. @default 10 */
   readonly ttlSeconds?: number;
-  /** Milliseconds on a clock that never jumps. @default performance.now */
+  /** How long before the lease can expire its holder stops acting. @default - a fifth of the TTL */
+  readonly marginMs?: number;
+  /** Calls the listener when the key may have changed, until the result is called. The key is also polled. */
+  readonly subscribe: (listener: () => void) => () => void;
+  /** Asked before each campaign. @default - always */
+  readonly isEligible?: () => Promise<boolean>;
+  /** Monotonic. @default performance.now */
   readonly clock?: () => number;
+  /** Resolves after that time on `clock`, or when the signal fires. */
+  readonly sleep?: (ms: number, signal: AbortSignal) => Promise<void>;
   /** One sentence on each change. */
   readonly onChange?: (sentence: string) => void;
 }
 
+/** Between two questions whether a peer is eligible for a vacant key. */
+const ELIGIBLE_MS = 300;
+
 /**
- * Elects one leader among the daemons by a key under an etcd lease.
+ * Elects one peer by a key under an etcd lease: the leader of the daemons, the holder of the virtual IP, or the one that may run Pulsar.
  *
  * A leader's term is the create revision of its key, and each of its writes checks it in etcd. `term()` returns undefined as soon as another
  * peer could lead by our own clock, without waiting for an answer from etcd.
@@ -31,6 +42,11 @@ export class Election {
   private readonly stopping = new AbortController();
   private held: Leadership | undefined;
   private sitsOut = false;
+  private steppedDownMs = -Infinity;
+  /** Fires when the key may have changed, and on `stop` and `stepDown`. */
+  private woken = new AbortController();
+  /** The key has changed since this holder last read it. */
+  private isInDoubt = false;
   private troubled: string | undefined;
   private loop: Promise<void> | undefined;
 
@@ -63,7 +79,9 @@ export class Election {
     const { held } = this;
     if (!held?.holds(this.now())) throw new NotLeader("this peer does not lead: it cannot step down");
     this.sitsOut = true;
+    this.steppedDownMs = this.now();
     held.resign.abort();
+    this.woken.abort();
     await held.over;
   }
 
@@ -71,59 +89,58 @@ export class Election {
   async stop(): Promise<void> {
     this.stopping.abort();
     this.held?.resign.abort();
+    this.woken.abort();
     await this.loop;
   }
 
   private async run(signal: AbortSignal): Promise<void> {
+    const unsubscribe = this.o.subscribe(() => this.woken.abort());
     while (!signal.aborted) {
       try {
         await this.vacancy(signal);
-        if (signal.aborted) return;
-        const held = await this.campaign(signal);
+        // Gives a head start to the others, so that two peers that step down don't keep electing each other.
+        if (this.now() - this.steppedDownMs < this.ttlMs) await this.sleep(this.ttlMs / 50, signal);
+        const isEligible = !signal.aborted && ((await this.o.isEligible?.()) ?? true);
+        const held = isEligible && (await this.campaign(signal));
         this.recovered();
         if (held) await this.lead(held);
+        else if (!isEligible) await this.sleep(ELIGIBLE_MS, signal);
       } catch (error) {
         this.report("cannot campaign", error);
-        await sleep(this.ttlMs / 10, undefined, { signal }).catch(() => undefined);
+        await this.sleep(this.ttlMs / 10, signal);
       }
     }
+    unsubscribe();
   }
 
-  /** Waits until nobody leads. It watches the key, and also reads it every half TTL in case the watch misses something. */
+  /** Waits until nobody leads. After stepping down, it first leaves the key to the others for half the TTL. */
   private async vacancy(signal: AbortSignal): Promise<void> {
     const { store, key } = this.o;
-    for (let looks = 0; !signal.aborted; looks += 1) {
-      const { entries, revision } = await store.range(key);
-      const isVacant = !entries.some((entry) => entry.key === key);
-      if (isVacant && !(this.sitsOut && looks === 0)) return;
-      if (!isVacant) {
-        this.sitsOut = false;
-        this.recovered();
-      }
-      await this.changed(revision, signal);
+    const sitsOutUntilMs = this.now() + this.ttlMs / 2;
+    while (!signal.aborted) {
+      this.takeWakeUp();
+      const isVacant = !(await store.range(key)).entries.some((entry) => entry.key === key);
+      this.sitsOut &&= isVacant && this.now() < sitsOutUntilMs;
+      if (isVacant && !this.sitsOut) return;
+      this.recovered();
+      await this.sleep(isVacant ? sitsOutUntilMs - this.now() : this.ttlMs / 2, this.woken.signal);
     }
   }
 
-  /** Waits until the key has changed, or half the TTL is over. */
-  private async changed(revision: string, signal: AbortSignal): Promise<void> {
-    const waking = new AbortController();
-    const wake = (): void => waking.abort();
-    signal.addEventListener("abort", wake, { once: true });
-    try {
-      // If watches keep getting lost at once, a pause protects etcd.
-      const onLost = (): void => void setTimeout(wake, this.ttlMs / 10).unref();
-      const watch = await this.o.store.watch(this.o.key, revision, { onChange: wake, onLost });
-      if (signal.aborted) wake();
-      await sleep(this.ttlMs / 2, undefined, { signal: waking.signal }).catch(() => undefined);
-      watch.close();
-    } finally {
-      signal.removeEventListener("abort", wake);
-    }
+  /** Whether this was woken since the last call. */
+  private takeWakeUp(): boolean {
+    const { aborted } = this.woken.signal;
+    if (aborted && !this.stopping.signal.aborted) this.woken = new AbortController();
+    return aborted;
+  }
+
+  private sleep(ms: number, signal: AbortSignal): Promise<void> {
+    return this.o.sleep?.(ms, signal) ?? sleep(ms, undefined, { signal }).catch(() => undefined);
   }
 
   private async campaign(stop: AbortSignal): Promise<Leadership | undefined> {
     const { store, key, candidate } = this.o;
-    const fence = new Fence(this.ttlMs);
+    const fence = new Fence(this.ttlMs, this.o.marginMs);
     const sent = this.now();
     const lease = await store.grantLease(this.ttlMs / 1000);
     fence.acknowledged(sent);
@@ -143,7 +160,7 @@ export class Election {
     const { signal } = held.resign;
     try {
       while (held.holds(this.now())) {
-        await sleep(this.renewInMs(), undefined, { signal }).catch(() => undefined);
+        await this.sleep(this.renewInMs(), this.woken.signal);
         if (signal.aborted || !(await this.renew(held))) break;
       }
     } finally {
@@ -159,16 +176,18 @@ export class Election {
     return (this.ttlMs / 5) * (0.8 + 0.4 * Math.random());
   }
 
-  /** Returns false if the lease or the key is gone, or this daemon stood still for too long. Other errors don't matter until the fence ends. */
+  /** Returns false if the lease or the key is gone, or this daemon stalled for too long. Other errors don't matter until the fence ends. */
   private async renew({ lease, fence, term }: Leadership): Promise<boolean> {
     const sent = this.now();
+    const isInDoubt = (this.isInDoubt = this.takeWakeUp() || this.isInDoubt);
     try {
       const left = fence.endsMs - sent;
       if (left <= 0) return false;
       if (!(await within(left, "etcd", this.o.store.keepAlive(lease)))) return false;
-      // Somebody may have deleted it: then another peer leads.
-      const found = await within(left, "etcd", this.o.store.get(this.o.key));
-      if (found?.createRevision !== term) return false;
+      // If the key was deleted, another peer leads.
+      if (isInDoubt && (await within(left, "etcd", this.o.store.get(this.o.key)))?.createRevision !== term)
+        return false;
+      this.isInDoubt = false;
       fence.acknowledged(sent);
       this.recovered();
     } catch (error) {

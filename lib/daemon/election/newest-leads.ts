@@ -2,9 +2,9 @@ import type { DaemonClient } from "../../api/client";
 import type { PeerAddress } from "../../cluster/spec";
 import type { Log } from "../../util/log";
 import type { Snapshot } from "../store/records";
-import { Watch, type WatchOptions } from "../../util/watch";
+import { PeriodicTask, type PeriodicTaskOptions } from "../../util/periodic-task";
 
-export interface NewestLeadsOptions extends WatchOptions {
+export interface NewestLeadsOptions extends PeriodicTaskOptions {
   /** Name of this peer. */
   readonly self: string;
   /** Release of this daemon. */
@@ -20,7 +20,7 @@ export interface NewestLeadsOptions extends WatchOptions {
  * During an upgrade, a daemon of an older release may lead. It would ignore settings that only newer releases know. So a newer daemon asks it to hand
  * over, as soon as no job is running.
  */
-export class NewestLeads extends Watch<NewestLeadsOptions> {
+export class NewestLeads extends PeriodicTask<NewestLeadsOptions> {
   protected override readonly tickMs = 5_000;
   /** Term of a leader whose release is at least as new as this one's. */
   private settled: string | undefined;

@@ -5,7 +5,7 @@ import { nearRegistry } from "../../host/network";
 import { peerImages } from "../../render";
 import { DeadlineError, messageOf } from "../../util/wait";
 import { Stall } from "../images/transfer";
-import { answers } from "../silence/answers";
+import { tryConnect } from "../supervisor/network/connect";
 import type { StepContext, StepExecutor } from "./step";
 
 /** Longest time without progress, whether the registry refuses or is silent. */
@@ -77,7 +77,7 @@ async function pulledNearby(
   tell: (at: string) => void,
 ): Promise<boolean> {
   const registry = nearRegistry(reference);
-  if (!registry || !(await answers(registry.host, registry.port))) return false;
+  if (!registry || (await tryConnect(registry.host, registry.port)) === "failed") return false;
   try {
     await pullOnce(ctx, reference, new Stall(STALL_MS, "the registry"), tell);
     return true;

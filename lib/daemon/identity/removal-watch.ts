@@ -1,10 +1,10 @@
 import type { SpecReply } from "../../api/wire";
 import type { PeerIdentity } from "../../cluster/identity";
 import type { PeerAddress } from "../../cluster/spec";
-import { Watch, type WatchOptions } from "../../util/watch";
+import { PeriodicTask, type PeriodicTaskOptions } from "../../util/periodic-task";
 import { hasPlace } from "./known-peers";
 
-export interface RemovalWatchOptions extends WatchOptions {
+export interface RemovalWatchOptions extends PeriodicTaskOptions {
   readonly identity: PeerIdentity;
   /** The spec that this peer uses; generation 0 while it is about to join. */
   readonly own: () => Pick<SpecReply, "spec" | "generation"> | undefined;
@@ -18,7 +18,7 @@ export interface RemovalWatchOptions extends WatchOptions {
  * Asks the other daemons whether this peer was removed while it was away. etcd doesn't let it in any more, so it can't find out there, and its
  * containers would continue as if they belonged to the cluster.
  */
-export class RemovalWatch extends Watch<RemovalWatchOptions> {
+export class RemovalWatch extends PeriodicTask<RemovalWatchOptions> {
   protected override readonly tickMs = 30_000;
   private isRemoved = false;
 

@@ -3,12 +3,12 @@ import type { ClusterSpec } from "../../cluster/spec";
 import { CERTIFICATES } from "../../plan/drift";
 import type { Log } from "../../util/log";
 import { messageOf } from "../../util/wait";
-import { Watch, type WatchOptions } from "../../util/watch";
+import { PeriodicTask, type PeriodicTaskOptions } from "../../util/periodic-task";
 import { hasEnded } from "../jobs/record";
 import type { Snapshot } from "../store/records";
 import type { OwnCertificates } from "./certificates";
 
-export interface RenewalOptions extends WatchOptions {
+export interface RenewalOptions extends PeriodicTaskOptions {
   readonly certificates: Pick<OwnCertificates, "isRefused" | "isDue" | "renew">;
   /** What the daemons have agreed on, as far as this one knows. */
   readonly known: () => Snapshot | undefined;
@@ -21,10 +21,10 @@ export interface RenewalOptions extends WatchOptions {
 }
 
 /** Renews this peer's certificates in time. The leader also has Milvus' roles restart if they still use one that ends soon. */
-export class Renewal extends Watch<RenewalOptions> {
+export class Renewal extends PeriodicTask<RenewalOptions> {
   protected override readonly tickMs = 60_000;
   /** The daemon calls `renewRefused` before it starts this watch. */
-  protected override readonly looksAtStart = false;
+  protected override readonly runsAtStart = false;
 
   /** After months without power, before anything else: without a valid certificate there is no etcd. Never rejects. */
   async renewRefused(): Promise<boolean> {
@@ -40,7 +40,7 @@ export class Renewal extends Watch<RenewalOptions> {
     const known = this.o.known();
     const isBusy = [...(known?.jobs.values() ?? [])].some(({ value }) => !hasEnded(value));
     const isTurn = this.o.isTurn ?? (() => Math.random() < 1 / 60);
-    if (isBusy || !isTurn()) return;
+    if (isBusy || known?.paused || !isTurn()) return;
     await this.tried(async () => {
       if (await this.o.certificates.isDue()) await this.o.certificates.renew();
       else if (this.o.leads() && known?.spec && !known.change && !known.stopped)

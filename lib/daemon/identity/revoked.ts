@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Store } from "../../etcd/interface";
@@ -8,7 +8,7 @@ import { isSamePeer } from "../../plan/turnover";
 import { writeAtomic } from "../../util/files";
 import { type Log, withoutRepeats } from "../../util/log";
 import { messageOf } from "../../util/wait";
-import { Watch, type WatchOptions } from "../../util/watch";
+import { PeriodicTask, type PeriodicTaskOptions } from "../../util/periodic-task";
 import type { DaemonConfig } from "../config";
 import type { ClusterKeys } from "../store/keys";
 import type { CertificateRecord, Records, Snapshot } from "../store/records";
@@ -23,7 +23,7 @@ const KEPT_MS = CERT_DAYS.peer * 86_400_000;
 /** etcd takes at most 128 operations in one transaction (--max-txn-ops). */
 const BATCH = 100;
 
-export interface RevokedCertificatesOptions extends WatchOptions {
+export interface RevokedCertificatesOptions extends PeriodicTaskOptions {
   readonly config: Pick<DaemonConfig, "identity" | "configDir">;
   /** Distinguishes this VM from others that have had its name and address; see PeerSpec. */
   readonly instance: () => string | undefined;
@@ -39,10 +39,12 @@ export interface RevokedCertificatesOptions extends WatchOptions {
  * Keeps VMs that were removed or replaced out of etcd. Each daemon records its own certificates while it belongs to a peer. For the etcd on its VM, it
  * lists those that no longer belong to a peer.
  */
-export class RevokedCertificates extends Watch<RevokedCertificatesOptions> {
+export class RevokedCertificates extends PeriodicTask<RevokedCertificatesOptions> {
   protected override readonly tickMs = 2_000;
   /** What the last tick compared. Parsing certificates again each time would take much of an idle daemon's CPU time. */
   private compared: readonly unknown[] = [];
+  /** The same for the revocation list. */
+  private listed: string | undefined;
   private readonly warn = withoutRepeats((problem) =>
     this.o.log.warn(`etcd's revocation list can't be kept up to date: ${problem}`),
   );
@@ -51,16 +53,23 @@ export class RevokedCertificates extends Watch<RevokedCertificatesOptions> {
     const { config, records, leads } = this.o;
     const { cached } = records;
     try {
-      await keepRevocationList(
-        join(config.configDir, "tls", "revoked.crl"),
-        cached && revokedSerials(cached),
-      );
+      await this.keepList(join(config.configDir, "tls", "revoked.crl"), cached && revokedSerials(cached));
       if (cached?.spec) await this.recordOwn(cached);
       if (cached && leads()) await this.forgetExpired(cached);
       this.warn();
     } catch (error) {
       this.warn(messageOf(error));
     }
+  }
+
+  private async keepList(path: string, serials: readonly string[] | undefined): Promise<void> {
+    const state = async (): Promise<string> => {
+      const { ino, size, mtimeMs } = (await stat(path).catch(() => undefined)) ?? {};
+      return JSON.stringify([ino, size, mtimeMs, serials]);
+    };
+    if (this.listed === (await state())) return;
+    await keepRevocationList(path, serials);
+    this.listed = await state();
   }
 
   private async recordOwn(known: Snapshot): Promise<void> {

@@ -75,7 +75,7 @@ export class JobEngine {
   start(): void {
     if (this.loop) return;
     this.unsubscribe = this.o.records.onChange(this.notifier.notify);
-    this.guard = setInterval(() => this.watchTerm(), this.o.tickMs ?? 200);
+    this.guardTerm();
     this.loop = this.run();
   }
 
@@ -83,7 +83,7 @@ export class JobEngine {
   async stop(): Promise<void> {
     this.stopping.abort();
     this.unsubscribe?.();
-    clearInterval(this.guard);
+    clearTimeout(this.guard);
     this.leaveAll("this daemon stops");
     this.notifier.notify();
     const ended = Promise.all([this.loop, this.sweeping, ...[...this.active.values()].map((a) => a.done)]);
@@ -146,6 +146,11 @@ export class JobEngine {
   }
 
   /** Runs beside the loop, which may be waiting for etcd: a former leader must stop its jobs in time. */
+  private guardTerm(): void {
+    const check = (): void => (this.watchTerm(), this.guardTerm());
+    this.guard = setTimeout(check, (this.o.tickMs ?? 200) * (this.active.size > 0 ? 1 : 5));
+  }
+
   private watchTerm(): void {
     const term = this.stopping.signal.aborted ? undefined : this.o.term();
     if (term === this.term) return;

@@ -10,8 +10,10 @@ import { within } from "../../util/wait";
 import type { DaemonConfig } from "../config";
 import type { OwnCertificates } from "../identity/certificates";
 import type { Snapshot } from "../store/records";
-import type { WatchdogFacts } from "../watchdog/facts";
-import type { Facts } from "./facts";
+import type { ClusterSnapshot } from "../supervisor/snapshot";
+import { isDown, type OperationState, serviceStatus } from "../supervisor/canary";
+import { peerOutOfService } from "../supervisor/network/isolation";
+import type { Facts, OperationFacts } from "./facts";
 
 export interface Sources {
   readonly config: Pick<DaemonConfig, "identity">;
@@ -30,7 +32,7 @@ export interface ClusterSources {
   readonly leader: Snapshot["leader"];
   readonly snapshot: Snapshot | undefined;
   readonly drives: readonly MinioNode[];
-  readonly watchdog: WatchdogFacts | undefined;
+  readonly supervisor: ClusterSnapshot | undefined;
 }
 
 /** Prometheus gives up after 10 s. */
@@ -54,17 +56,45 @@ export async function collect({ config, certificates, status, cluster }: Sources
     stopped: found?.snapshot && found.snapshot.stopped !== undefined,
     peers: (whole?.peers ?? []).map(({ name, reachable }) => ({ name, reachable })),
     components: self?.components ?? [],
-    watchdog: found?.watchdog,
-    service: found?.watchdog?.service,
+    ...(found?.supervisor && supervisorFacts(found.supervisor)),
     hasVirtualIp: whole?.virtualIp && whole.virtualIp.peer === config.identity.name,
     jobs: [...(found?.snapshot?.jobs.values() ?? [])].map((j) => j.value),
     etcd,
     minio: found?.drives ?? [],
     lostDrives: found?.drives.flatMap(({ lost }) => lost),
-    disks: found?.watchdog?.disks,
     tolerance: whole?.tolerance,
     certificates: ends(pems),
     process: own,
+  };
+}
+
+function supervisorFacts(s: ClusterSnapshot): Partial<Facts> {
+  const { containers, canary, nowMs, spec, self } = s;
+  const { links } = s.reports.get(self)!;
+  const operation = (state: OperationState): OperationFacts => ({
+    ok: !isDown(state, nowMs),
+    worked: state.worked,
+    since: state.since.at,
+  });
+  const operations = serviceStatus(canary, nowMs) && canary.operations;
+  return {
+    watchdog: containers && {
+      restarts: [...containers.restarts].map(([component, count]) => ({ component, count })),
+      looping: [...containers.history].flatMap(([name, { streak }]) => (streak?.loop ? [name] : [])),
+    },
+    service: operations && { read: operation(operations.read), write: operation(operations.write) },
+    disks: s.disks,
+    supervisor: {
+      paused: s.paused !== undefined,
+      outOfService: peerOutOfService(s) === self,
+      pressure: s.pressure ?? [],
+      links: spec.peers
+        .filter(({ name }) => name !== self)
+        .map(({ name: peer }) => {
+          const { loss = 0, downMs = 0 } = links.find(({ to }) => to === peer) ?? {};
+          return { peer, loss: downMs > 0 ? 1 : loss };
+        }),
+    },
   };
 }
 

@@ -1,7 +1,6 @@
-import type { ComponentHealth, JobState, Tolerance } from "../../api/wire";
+import type { ComponentHealth, JobState, Resource, Tolerance } from "../../api/wire";
 import type { Disk } from "../../plan/disk";
 import type { LostDrive } from "../../plan/resilience";
-import type { ServiceFacts, WatchdogFacts } from "../watchdog/facts";
 
 /** The facts for one scrape. If a member is undefined, its value is unknown, and there is no series for it. */
 export interface Facts {
@@ -16,9 +15,20 @@ export interface Facts {
   readonly peers: readonly { readonly name: string; readonly reachable: boolean }[];
   /** Of this peer. */
   readonly components: readonly { readonly name: string; readonly health: ComponentHealth }[];
-  readonly watchdog?: Pick<WatchdogFacts, "restarts" | "stopped">;
+  readonly watchdog?: {
+    readonly restarts: readonly { readonly component: string; readonly count: number }[];
+    /** Components that restarts have not helped yet. */
+    readonly looping: readonly string[];
+  };
+  readonly supervisor?: {
+    readonly paused: boolean;
+    /** This peer is. */
+    readonly outOfService: boolean;
+    readonly pressure: readonly Resource[];
+    readonly links: readonly { readonly peer: string; readonly loss: number }[];
+  };
   /** Whether clients can read and write through the load balancer of this peer. */
-  readonly service?: ServiceFacts;
+  readonly service?: Readonly<Record<"read" | "write", OperationFacts>>;
   /** Whether this peer has the virtual IP; undefined where there is none. */
   readonly hasVirtualIp?: boolean;
   readonly jobs: readonly JobFact[];
@@ -48,6 +58,14 @@ export interface Facts {
     readonly openFds?: number;
     readonly startSeconds: number;
   };
+}
+
+export interface OperationFacts {
+  readonly ok: boolean;
+  /** Whether it has worked since this daemon started. */
+  readonly worked: boolean;
+  /** When it last worked; if it hasn't, when it was first tried. ISO 8601, UTC. */
+  readonly since: string;
 }
 
 /** What the metrics need of a job. Times are ISO 8601. */

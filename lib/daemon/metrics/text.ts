@@ -13,6 +13,7 @@ export function metricsText(facts: Facts): Promise<string> {
   const series = new Series();
   control(series, facts);
   service(series, facts);
+  supervisor(series, facts);
   components(series, facts);
   jobs(series, facts);
   etcd(series, facts);
@@ -65,6 +66,29 @@ function service(series: Series, { service, hasVirtualIp }: Facts): void {
   );
 }
 
+function supervisor(series: Series, { supervisor: found }: Facts): void {
+  if (!found) return;
+  series.one(`${PREFIX}paused`, "1 while automatic actions are paused, else 0.", Number(found.paused));
+  series.one(
+    `${PREFIX}out_of_service`,
+    "1 while this peer is out of service, else 0.",
+    Number(found.outOfService),
+  );
+  series.gauge(
+    `${PREFIX}link_loss_ratio`,
+    "Packet loss between this peer and another one; 1 if that one is unreachable.",
+    found.links.map(({ peer, loss }) => [{ peer }, loss]),
+  );
+  series.gauge(
+    `${PREFIX}pressure`,
+    "Whether the VM of this peer is short of a resource.",
+    (["cpu", "memory", "io"] as const).map((resource) => [
+      { resource },
+      Number(found.pressure.includes(resource)),
+    ]),
+  );
+}
+
 function components(series: Series, { components, watchdog }: Facts): void {
   series.gauge(
     `${PREFIX}component_healthy`,
@@ -79,7 +103,7 @@ function components(series: Series, { components, watchdog }: Facts): void {
   series.gauge(
     `${PREFIX}component_restart_loop`,
     "1 for a component of this peer that restarts have not helped so far.",
-    (watchdog?.stopped ?? []).map((component) => [{ component }, 1]),
+    (watchdog?.looping ?? []).map((component) => [{ component }, 1]),
   );
 }
 

@@ -26,7 +26,7 @@ export interface RescueTurn {
 }
 
 /** Longer than any step, so that the watchdog doesn't start what was stopped here. */
-const MARK_MS = 1_200_000;
+const HOLD_MS = 1_200_000;
 /** Time for etcd to find a majority after all members have started. */
 const MAJORITY_MS = 120_000;
 const MILVUS: ReadonlySet<string> = new Set([...ROLES, "standalone"]);
@@ -75,7 +75,7 @@ export class RescueMember {
       throw new Conflict(`etcd on ${this.peer} is part of a majority, so it is not stopped`);
     }
     this.o.turn.run = run;
-    this.ctx.marks.set("*", "etcd is being formed again", MARK_MS);
+    this.ctx.holds.set("rescue", "*", "etcd is being formed again", HOLD_MS);
     const services = await this.services();
     await Promise.all(
       services.filter((s) => MILVUS.has(s)).map((s) => this.ctx.adapters.docker.components.stop(s)),
@@ -153,7 +153,7 @@ export class RescueMember {
   private async startMilvus(): Promise<void> {
     const milvus = (await this.services()).filter((s) => MILVUS.has(s));
     await Promise.all(milvus.map((service) => this.ctx.adapters.docker.components.start(service)));
-    this.ctx.marks.clear("*");
+    this.ctx.holds.release("rescue", "*");
   }
 
   private async services(): Promise<string[]> {

@@ -8,7 +8,11 @@ import { type Losses, type LostDrive, resilience } from "../../plan/resilience";
 import { summary } from "../../plan/summary";
 import { messageOf, within } from "../../util/wait";
 import type { DaemonState } from "../state";
-import { clusterHealth } from "./health";
+import { brokenLinks } from "../supervisor/network/partitions";
+import { peerOutOfService } from "../supervisor/network/isolation";
+import type { ClusterSnapshot } from "../supervisor/snapshot";
+import { virtualIpStatus } from "../supervisor/virtual-ip/status";
+import { clusterHealth, type Supervised } from "./health";
 import { clusterService } from "./service";
 
 export interface ClusterView {
@@ -22,8 +26,8 @@ export interface ClusterView {
   readonly capacity?: () => StorageCapacity | undefined;
   /** Drives of all peers that it can't count on. */
   readonly lostDrives?: () => readonly LostDrive[];
-  /** Name of the peer that has the virtual IP. */
-  readonly addressHolder?: () => string | undefined;
+  /** Undefined before this peer is a member. */
+  readonly snapshot?: ClusterSnapshot;
   /** Whether the cluster was stopped on purpose, and has finished stopping. */
   readonly stopped?: boolean;
   /** What a cluster that is not formed yet waits for. */
@@ -43,6 +47,10 @@ export async function clusterStatus(view: ClusterView, localOnly: boolean): Prom
   ]);
   const peers = inOrder(spec?.peers ?? [], [self, ...answers]);
   const service = clusterService(peers);
+  const address = spec?.virtualIp;
+  const supervised = view.snapshot
+    ? supervision(view.snapshot)
+    : { virtualIp: address ? { address } : undefined };
   const lost = spec && !view.stopped ? lossesOf(spec, peers, view.lostDrives?.()) : undefined;
   return {
     cluster: spec && {
@@ -53,15 +61,26 @@ export async function clusterStatus(view: ClusterView, localOnly: boolean): Prom
     },
     leader,
     endpoints: (spec?.peers ?? []).map((p) => hostPort(p.address, spec!.ports.lb)),
-    virtualIp:
-      spec?.virtualIp === undefined ? undefined : { address: spec.virtualIp, peer: view.addressHolder?.() },
+    ...supervised,
     waitingFor: view.waitingFor?.(),
     resilience: spec ? summary(spec, lost) : [],
     tolerance: spec && toleranceOf(spec, lost),
     capacity: view.capacity?.(),
     service,
-    health: clusterHealth(spec, peers, { stopped: view.stopped, service }),
+    health: clusterHealth(spec, peers, { stopped: view.stopped, service, supervised }),
     peers,
+  };
+}
+
+/** What the supervisor knows about the cluster as a whole. */
+export function supervision(s: ClusterSnapshot): Supervised {
+  const [links, out] = [brokenLinks(s), peerOutOfService(s)];
+  const reason = s.outOfService?.reason ?? "the other peers isolate it";
+  return {
+    virtualIp: virtualIpStatus(s),
+    brokenLinks: links.length > 0 ? links : undefined,
+    outOfService: out === undefined ? undefined : { peer: out, reason },
+    paused: s.paused,
   };
 }
 

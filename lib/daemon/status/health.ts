@@ -2,24 +2,29 @@ import type { PeerStatus, ServiceStatus, StatusReply } from "../../api/wire";
 import { etcdQuorum } from "../../cluster/etcd";
 import type { ClusterSpec } from "../../cluster/spec";
 
+export type Supervised = Pick<StatusReply, "virtualIp" | "brokenLinks" | "outOfService" | "paused">;
+
 export interface Circumstances {
   /** The cluster was stopped on purpose. */
   readonly stopped?: boolean;
   /** Whether clients can read and write, if any peer knows. */
   readonly service?: ServiceStatus;
+  readonly supervised?: Supervised;
 }
 
-/** `down` if clients can't read or can't write; `degraded` if they can, but something doesn't match the spec. */
+/** `down` if clients can't read or can't write; `degraded` if they can, but something doesn't match the spec, or if it isn't known. */
 export function clusterHealth(
   spec: ClusterSpec | undefined,
   peers: readonly PeerStatus[],
-  { stopped = false, service }: Circumstances = {},
+  { stopped = false, service, supervised = {} }: Circumstances = {},
 ): StatusReply["health"] {
   if (!spec || !peers.some((p) => p.state === "member")) return "unformed";
   if (stopped) return "stopped";
   const serves = service ? service.reads.ok && service.writes.ok : shouldServe(spec, peers);
-  if (!serves) return "down";
-  return peers.every(isHealthy) ? "ok" : "degraded";
+  const { virtualIp, brokenLinks, outOfService } = supervised;
+  if (!serves || virtualIp?.reachable === false) return "down";
+  const isProven = service !== undefined && (virtualIp === undefined || virtualIp.reachable);
+  return isProven && !brokenLinks && !outOfService && peers.every(isHealthy) ? "ok" : "degraded";
 }
 
 /** Judges by the containers alone: Milvus needs a quorum of etcd, and a proxy. */

@@ -7,12 +7,13 @@ import type { ClusterSpec } from "../../cluster/spec";
 import type { ContainerState } from "../../docker/interface";
 import { MILVUS_SESSIONS, activeCoordinators, lostSessions, type Sessions } from "../../milvus/sessions";
 import type { MinioNode } from "../../minio/nodes";
-import type { Disk } from "../../plan/disk";
 import { etcdClientUrl, peerServices } from "../../render";
 import { within } from "../../util/wait";
-import { lacksRoom } from "../disks/disk-watch";
+import { lacksRoom } from "../disks/disk-monitor";
 import type { Adapters } from "../forming/step";
 import type { DaemonState } from "../state";
+import { serviceStatus, whyInconclusive } from "../supervisor/canary";
+import type { ClusterSnapshot } from "../supervisor/snapshot";
 
 export interface LocalView {
   readonly identity: PeerIdentity;
@@ -25,10 +26,8 @@ export interface LocalView {
   readonly stopped?: boolean;
   /** MinIO takes seconds to count drives when a node is away, so it is not asked while a user waits. */
   readonly drives?: MinioNode;
-  /** Those that hold data of this peer. */
-  readonly disks?: readonly Disk[];
+  readonly snapshot?: Pick<ClusterSnapshot, "disks" | "canary" | "nowMs" | "pressure" | "hung">;
   readonly firewallError?: string;
-  readonly probeError?: string;
 }
 
 /** Short, so that this peer answers within the deadline of the peer that asks for its status. */
@@ -36,7 +35,9 @@ const PROBE_MS = 1_200;
 
 /** The status of this peer: its containers, and what the components answer. Never throws. */
 export async function localStatus(view: LocalView): Promise<PeerStatus> {
-  const { identity, state, daemonVersion, certificatesEnd, disks, drives, firewallError, probeError } = view;
+  const { identity, state, daemonVersion, certificatesEnd, snapshot, drives, firewallError } = view;
+  const { disks, pressure, canary = {}, nowMs = 0 } = snapshot ?? {};
+  const [service, probeError] = [serviceStatus(canary, nowMs), whyInconclusive(canary, nowMs)];
   const base = {
     name: identity.name,
     address: identity.address,
@@ -46,6 +47,8 @@ export async function localStatus(view: LocalView): Promise<PeerStatus> {
     certificatesEnd,
     ...(firewallError === undefined ? {} : { firewallError }),
     ...(probeError === undefined ? {} : { probeError }),
+    ...(service ? { service } : {}),
+    ...(pressure?.length ? { pressure: [...pressure] } : {}),
     ...(disks ? { disks: [...disks] } : {}),
     ...(drives && drives.lost.length > 0 ? { drives: [...drives.lost] } : {}),
   };
@@ -96,14 +99,15 @@ function component(
   image: string,
   containers: readonly ContainerState[],
   { answers, detail }: Finding,
-  { stopped, disks = [] }: Pick<LocalView, "stopped" | "disks">,
+  { stopped, snapshot }: Pick<LocalView, "stopped" | "snapshot">,
 ): ComponentStatus {
   const found = containers.find((c) => c.service === name);
   if (!found) return { name, health: stopped ? "stopped" : "missing", image };
+  if (snapshot?.hung.includes(name)) return { name, health: "unhealthy", image: found.image, detail: "hung" };
   // Docker checks only every 10 s, so a component may answer before Docker calls it healthy.
   const health = found.health === "starting" && answers ? "healthy" : found.health;
   const up = health === "healthy" || health === "starting";
-  const why = [lacksRoom(disks, name), found.status].filter(Boolean).join("; ");
+  const why = [lacksRoom(snapshot?.disks ?? [], name), found.status].filter(Boolean).join("; ");
   return { name, health, image: found.image, detail: up ? detail : why };
 }
 

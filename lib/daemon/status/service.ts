@@ -1,11 +1,4 @@
 import type { OperationStatus, PeerStatus, ServiceStatus } from "../../api/wire";
-import type { OperationFacts, ServiceFacts } from "../watchdog/facts";
-
-/** Whether clients can read and write through this peer's load balancer. */
-export function peerService({ read, write }: ServiceFacts): ServiceStatus {
-  const statusOf = ({ ok, since }: OperationFacts): OperationStatus => (ok ? { ok } : { ok, since });
-  return { reads: statusOf(read), writes: statusOf(write) };
-}
 
 /** It is enough if one load balancer works. Peers that don't know, or can't be reached, are ignored. */
 export function clusterService(peers: readonly PeerStatus[]): ServiceStatus | undefined {

@@ -7,7 +7,7 @@ import { Feed } from "./feed";
 import { StoreFull } from "../../etcd/interface";
 import { JobLogs } from "./job-logs";
 import { Parser } from "./snapshot";
-import { Pulse } from "./pulse";
+import { QuorumProbe } from "./quorum-probe";
 import {
   Changed,
   NoQuorum,
@@ -42,7 +42,7 @@ export class ClusterRecords implements Records {
   private readonly listeners = new Set<(snapshot: Snapshot) => void>();
   private readonly parser: Parser;
   private readonly feed: Feed;
-  private readonly pulse: Pulse;
+  private readonly quorumProbe: QuorumProbe;
   private readonly logs: JobLogs;
   private snapshot: Snapshot | undefined;
 
@@ -51,7 +51,7 @@ export class ClusterRecords implements Records {
     const warn = (sentence: string): void => log.warn(sentence);
     this.parser = new Parser(warn);
     this.logs = new JobLogs(store, keys, warn);
-    this.pulse = new Pulse({
+    this.quorumProbe = new QuorumProbe({
       probe: () => store.get(keys.leader),
       now: clock,
       tickMs: pulseMs,
@@ -67,11 +67,11 @@ export class ClusterRecords implements Records {
 
   start(): void {
     this.feed.start();
-    this.pulse.start();
+    this.quorumProbe.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.feed.stop(), this.pulse.stop(), this.logs.stop()]);
+    await Promise.all([this.feed.stop(), this.quorumProbe.stop(), this.logs.stop()]);
   }
 
   get cached(): Snapshot | undefined {
@@ -79,7 +79,7 @@ export class ClusterRecords implements Records {
   }
 
   get trouble(): { readonly reason: string; readonly sinceMs: number } | undefined {
-    return this.pulse.trouble;
+    return this.quorumProbe.trouble;
   }
 
   async read(): Promise<Snapshot> {
@@ -90,6 +90,16 @@ export class ClusterRecords implements Records {
   onChange(listener: (snapshot: Snapshot) => void): () => void {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
+  }
+
+  /** The same for one key. */
+  onKeyChange(key: string, listener: () => void): () => void {
+    let known = this.entries.get(key)?.modRevision;
+    return this.onChange(() => {
+      const before = known;
+      known = this.entries.get(key)?.modRevision;
+      if (known !== before) listener();
+    });
   }
 
   async commit(changes: readonly RecordChange[]): Promise<string> {

@@ -32,6 +32,10 @@ export function keys(clusterId: string) {
     pulsar: `${prefix}pulsar`,
     /** Held under its lease by the peer that has the cluster's virtual IP. */
     virtualIp: `${prefix}virtual-ip`,
+    /** PauseRecord; absent while automatic actions are on. */
+    paused: `${prefix}paused`,
+    /** OutOfServiceRecord. It is one key, so at most one peer is out of service. */
+    outOfService: `${prefix}out-of-service`,
     /** TokenRecord; absent until the first rotation. Until then, the identity file of each peer has the token. */
     token: `${prefix}token`,
     /** PeerRecord. */

@@ -4,9 +4,9 @@ import type { ClusterKeys } from "./keys";
 import { type Log, withoutRepeats } from "../../util/log";
 import type { RecordChange, Records, Snapshot, TokenRecord } from "./records";
 import { messageOf } from "../../util/wait";
-import { Watch, type WatchOptions } from "../../util/watch";
+import { PeriodicTask, type PeriodicTaskOptions } from "../../util/periodic-task";
 
-export interface RecordKeeperOptions extends WatchOptions {
+export interface RecordKeeperOptions extends PeriodicTaskOptions {
   /** Name of this peer. */
   readonly self: string;
   /** Writes the record of this peer. */
@@ -27,7 +27,7 @@ export interface RecordKeeperOptions extends WatchOptions {
  * Restores records that somebody has deleted or overwritten in etcd: each peer its own, and the leader the spec and the token. Without the spec,
  * nothing could be changed. Without the token, a peer that was down would accept an old one.
  */
-export class RecordKeeper extends Watch<RecordKeeperOptions> {
+export class RecordKeeper extends PeriodicTask<RecordKeeperOptions> {
   private readonly warn = withoutRepeats((problem) =>
     this.o.log.warn(`a record that is missing can't be restored: ${problem}`),
   );

@@ -41,6 +41,20 @@ export const stopRecord = record({
   done: z.boolean(),
 });
 
+/** An operator has switched off automatic actions. */
+export type PauseRecord = z.infer<typeof pauseRecord>;
+export const pauseRecord = record({ since: z.iso.datetime(), reason: z.string().optional() });
+
+/** The peer that the others isolate, because links to it are broken. */
+export type OutOfServiceRecord = z.infer<typeof outOfServiceRecord>;
+export const outOfServiceRecord = record({
+  peer: z.string().min(1),
+  address: z.string().min(1),
+  reason: z.string(),
+  /** How long its links must be good before it returns. */
+  holdMs: z.number().positive(),
+});
+
 /** The current bearer token. Every daemon uses it as soon as it sees it. */
 export type TokenRecord = z.infer<typeof tokenRecord>;
 export const tokenRecord = record({
@@ -133,6 +147,8 @@ export interface Snapshot {
   /** The same for the change. */
   readonly hasNewerChange?: boolean;
   readonly stopped?: Versioned<StopRecord>;
+  readonly paused?: Versioned<PauseRecord>;
+  readonly outOfService?: Versioned<OutOfServiceRecord>;
   /** The peer that may run Pulsar, if that can change automatically; see ClusterKeys. */
   readonly pulsar?: Versioned<string>;
   /** Name of the peer that has the virtual IP. */

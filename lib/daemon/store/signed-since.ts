@@ -4,7 +4,7 @@ import type { ClusterSecrets } from "../../cluster/secrets";
 import type { ClusterSpec, PeerAddress } from "../../cluster/spec";
 import type { Log } from "../../util/log";
 import { messageOf } from "../../util/wait";
-import { Watch, type WatchOptions } from "../../util/watch";
+import { PeriodicTask, type PeriodicTaskOptions } from "../../util/periodic-task";
 import { derivedKey } from "../identity/secrets";
 import type { RecordTrust } from "./signature";
 
@@ -13,7 +13,7 @@ const EVERY_MS = 10_000;
 /** How long to wait until any other daemon answers. After a disaster there may be none. */
 const PATIENCE_MS = 30_000;
 
-export interface SignedSinceOptions extends WatchOptions {
+export interface SignedSinceOptions extends PeriodicTaskOptions {
   /** Name of this peer. */
   readonly self: string;
   readonly spec: () => ClusterSpec;
@@ -42,7 +42,7 @@ type Answer = RecordsReply | "older" | undefined;
  * Finds out from which revision of etcd on only signed records count. Daemons of 0.1.0 sign nothing, so the leader sets it once all
  * daemons do. The others, also a peer that is new or has lost its disk, learn it from each other.
  */
-export class SignedSince extends Watch<SignedSinceOptions> implements RecordTrust {
+export class SignedSince extends PeriodicTask<SignedSinceOptions> implements RecordTrust {
   protected override readonly tickMs = 1_000;
   secret: Buffer | undefined;
   private hear!: () => void;
@@ -75,7 +75,9 @@ export class SignedSince extends Watch<SignedSinceOptions> implements RecordTrus
   }
 
   async tick(): Promise<void> {
-    if (this.signedSince !== undefined || this.now() < this.nextMs) return;
+    // It never changes once it is known.
+    if (this.signedSince !== undefined) return void this.stop();
+    if (this.now() < this.nextMs) return;
     try {
       await this.learn();
     } catch (error) {

@@ -22,7 +22,7 @@ export interface CleanUpReport {
 
 const ITEMS = 100;
 /** No peer needs longer than this to delete. */
-const MARK_MS = 300_000;
+const HOLD_MS = 300_000;
 
 /** Removes what this peer no longer needs, or only lists it. */
 export const cleanUp: PeerTask<Params, CleanUpReport> = {
@@ -32,7 +32,7 @@ export const cleanUp: PeerTask<Params, CleanUpReport> = {
     const found = (await waste(o, ctx)).sort((a, b) => b.bytes - a.bytes);
     if (o.dryRun) return report(found, []);
     // Docker answers health checks slowly while it deletes.
-    ctx.marks.set("*", "maintenance", MARK_MS);
+    ctx.holds.set("clean-up", "*", "maintenance", HOLD_MS);
     try {
       const gone: Waste[] = [];
       for (const item of found) {
@@ -44,7 +44,7 @@ export const cleanUp: PeerTask<Params, CleanUpReport> = {
         found.filter((item) => !gone.includes(item)),
       );
     } finally {
-      ctx.marks.clear("*");
+      ctx.holds.release("clean-up", "*");
     }
   },
 };

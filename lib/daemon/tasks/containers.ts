@@ -29,6 +29,9 @@ export const STOPPED_MS = 3_600_000;
 /** For a query node that no other can take over from: it has no data of its own, so it can stop at once. */
 const ALONE_SECONDS = 2;
 
+/** One owner for all of these tasks, so that recreating a service ends the hold that stopping it has set. */
+const OWNER = "change";
+
 const files = z.strictObject({ spec, reload: z.boolean() });
 
 /** Writes the configuration files of a spec. With `reload`, nginx reads its own again, without losing a connection. */
@@ -92,7 +95,7 @@ export const recreateWithin = (healthyMs: number): PeerTask<z.infer<typeof some>
     // Milvus reaches etcd and MinIO through nginx, so nginx needs its new configuration first.
     if (written.includes(NGINX_CONF) && !services.includes("nginx")) await reloadNginx(ctx);
     const changed = force ? services : await outdated(ctx, spec, services);
-    return marked(ctx, services, "a change of the cluster recreates it", async () => {
+    return whileHeld(ctx, services, "a change of the cluster recreates it", async () => {
       const handover = changed.length > 0 ? await replace(ctx, spec, changed) : undefined;
       await Promise.all(services.map((service) => healthy(ctx, spec, service, healthyMs)));
       return { changed, handover };
@@ -123,17 +126,17 @@ function ownServices({ config }: TaskContext, spec: ClusterSpec): Record<string,
 }
 
 /** Keeps the watchdog away from some services while work on them lasts. */
-async function marked<T>(
-  { marks }: TaskContext,
+async function whileHeld<T>(
+  { holds }: TaskContext,
   services: readonly string[],
   why: string,
   work: () => Promise<T>,
 ): Promise<T> {
-  for (const service of services) marks.set(service, why, RECREATE_MS);
+  for (const service of services) holds.set(OWNER, service, why, RECREATE_MS);
   try {
     return await work();
   } finally {
-    for (const service of services) marks.clear(service);
+    for (const service of services) holds.release(OWNER, service);
   }
 }
 
@@ -203,7 +206,7 @@ export const repairPeer: PeerTask<z.infer<typeof repair>, { services: string[] }
     const services = repairedServices(spec, name, lost);
     if (services.length === 0) return { services };
     await pullImages.run({ spec }, ctx);
-    await marked(ctx, services, "it is restored, because part of it was missing", async () => {
+    await whileHeld(ctx, services, "it is restored, because part of it was missing", async () => {
       for (const service of services) await makeDataDirs(adapters, ownServices(ctx, spec)[service]!);
       await adapters.docker.compose.recreate(services, signal);
     });
@@ -224,9 +227,9 @@ export const stopServices: PeerTask<z.infer<typeof stop>, { handover?: string }>
   name: "stop-services",
   params: stop,
   run: async ({ services, handOver, keep }, ctx) => {
-    const { adapters, marks } = ctx;
+    const { adapters, holds } = ctx;
     const why = keep ? "its VM is about to be rebooted" : "it no longer belongs on this peer";
-    for (const service of services) marks.set(service, why, STOPPED_MS);
+    for (const service of services) holds.set(OWNER, service, why, STOPPED_MS);
     await ctx.beforeStop(services);
     const stopAll = async (): Promise<void> => {
       for (const service of services) {

@@ -4,7 +4,7 @@ import { peersWith, roleOf } from "../../cluster/roles";
 import type { ClusterSpec } from "../../cluster/spec";
 import { familyOf } from "../../cluster/version";
 import { messageOf, until } from "../../util/wait";
-import { endLeases, leasesAt } from "../silence/leases";
+import { endLeases, leasesAt } from "../supervisor/network/leases";
 import type { TaskContext } from "./task";
 
 /**

@@ -6,7 +6,7 @@ import type { Adapters } from "../forming/step";
 import type { OwnCertificates } from "../identity/certificates";
 import type { PeerSecrets } from "../identity/secrets";
 import type { TokenInForce } from "../identity/token";
-import type { MaintenanceMarks } from "../watchdog/marks";
+import type { Holds } from "../supervisor/containers/holds";
 
 /**
  * What one peer does for a job. The leader asks for it with POST /internal/tasks/{name}; it may ask again after a failure. Leader and peer
@@ -32,7 +32,7 @@ export interface TaskContext {
   readonly stage: (given: StagedSecrets) => Promise<void>;
   /** Forgets staged secrets by their id, when their change was rolled back. */
   readonly forget: (of: string) => Promise<void>;
-  readonly marks: MaintenanceMarks;
+  readonly holds: Holds;
   readonly token: TokenInForce;
   readonly certificates: OwnCertificates;
   /** Called before components of this peer stop, so that clients of the virtual IP go to another peer first. */

@@ -35,6 +35,7 @@ test("status prints the cluster, and a table of its components", () => {
   expect(statusText(STATUS)).toMatchInlineSnapshot(`
    "cluster    vectors, Milvus v2.3.5, generation 1
    health     degraded
+   service    not checked yet
    leader     peer-2 (term 681)
    endpoints  198.18.0.11:19537, 198.18.0.12:19537
 

@@ -41,6 +41,7 @@ const everyProp: Required<
 > = {
   name: "vectors",
   mode: "cluster",
+  resourceShares: false,
   registry: "registry.example:5000",
   registryAuth: { username: "u", password: "p" },
   images: {

@@ -89,7 +89,11 @@ async function open(down?: () => Promise<void>): Promise<Daemon> {
       configDir: dir.path(),
       runDir: dir.path(),
     },
-    host: { ...host.adapters(specWith(4), NAME), imageOffer: NO_IMAGES },
+    host: {
+      ...host.adapters(specWith(4), NAME),
+      imageOffer: NO_IMAGES,
+      pollingHttp: host.adapters(specWith(4)).http,
+    },
     redactor,
     log: log.log,
   });

@@ -1,8 +1,8 @@
-import { alertLine } from "../../../lib/daemon/alerts/alert";
-import { DiskWatch, lacksRoom, leftMs, type Pace, paceAfter } from "../../../lib/daemon/disks/disk-watch";
+import { DiskMonitor, lacksRoom, leftMs, type Pace, paceAfter } from "../../../lib/daemon/disks/disk-monitor";
 import { spaceOf } from "../../../lib/daemon/disks/space";
 import { type Disk, stateOf } from "../../../lib/plan/disk";
 import type { LostDrive } from "../../../lib/plan/resilience";
+import { Rules } from "../supervisor/support";
 import { specOf } from "./support";
 
 const GIB = 2 ** 30;
@@ -49,24 +49,17 @@ test.each<[string, Partial<Disk> & { inMs?: number; before?: Disk["state"] }, Di
   expect(stateOf(all, { holds, inMs }, before)).toBe(expected);
 });
 
-describe("DiskWatch", () => {
+describe("DiskMonitor", () => {
   const spec = specOf("/data");
   let nowMs = 0;
   let free = 50 * GIB;
   let drives: LostDrive[] | undefined = [];
-  const lines: string[] = [];
-  const watch = new DiskWatch({
-    spec,
-    self: "peer-1",
-    now: () => nowMs,
-    drives: () => drives,
-    files: { space: async () => ({ device: 1, totalBytes: 100 * GIB, freeBytes: free }) },
-    alerts: { raise: (alert) => void lines.push(alertLine(alert)) },
-  });
+  const space = async () => ({ device: 1, totalBytes: 100 * GIB, freeBytes: free });
+  const watch = new DiskMonitor("peer-1", { space }, () => nowMs);
+  const rules = new Rules();
   const look = async (): Promise<string[]> => {
     nowMs += 10_000;
-    await watch.tick();
-    return lines.splice(0);
+    return rules.at(nowMs, { disks: await watch.measure(spec), drives });
   };
 
   test("raises one alert when a disk fills up, one when it is full, and resolves both when there is room", async () => {
@@ -78,10 +71,10 @@ describe("DiskWatch", () => {
       expect.stringMatching(/^DISK_FULL_ALERT node=peer-1 disk=\/data free=0/),
     ]);
     expect(await look()).toEqual([]);
-    expect(lacksRoom(watch.disks, "etcd")).toBe("the disk is full: /data has 0 B of 100.0 GiB free");
+    expect(lacksRoom(watch.disks!, "etcd")).toBe("the disk is full: /data has 0 B of 100.0 GiB free");
     free = 50 * GIB;
     expect(await look()).toEqual(Array(2).fill("DISK_ROOM_ALERT node=peer-1 disk=/data after=20s"));
-    expect(lacksRoom(watch.disks, "etcd")).toBeUndefined();
+    expect(lacksRoom(watch.disks!, "etcd")).toBeUndefined();
   });
 
   test("raises one alert when a drive stays offline, and one when it has healed", async () => {
@@ -91,7 +84,7 @@ describe("DiskWatch", () => {
     expect(told.flat()).toEqual([
       "DRIVE_DOWN_ALERT node=peer-1 component=minio disk=/mnt/disk1 state=offline",
     ]);
-    drives = undefined; // MinIO doesn't answer
+    drives = undefined; // a new daemon, which MinIO hasn't answered yet
     expect(await look()).toEqual([]);
     drives = [{ ...drive, state: "healing" }];
     expect(await look()).toEqual([]);

@@ -3,6 +3,7 @@ import { Fence } from "../../../lib/daemon/election/fence";
 import { StoreFull } from "../../../lib/etcd/interface";
 import { NotLeader } from "../../../lib/daemon/store/records";
 import { MemoryStore } from "./support";
+import { keyFeed } from "../../support/key-feed";
 
 describe("Fence", () => {
   test("ends TTL minus margin after the last acknowledged keep-alive was sent", () => {
@@ -37,7 +38,15 @@ describe("Election", () => {
   function candidate(store: MemoryStore, name: string, clock?: () => number, ttlSeconds = 0.2) {
     const said: string[] = [];
     const onChange = (s: string) => void said.push(s);
-    const election = new Election({ store, key: KEY, candidate: name, ttlSeconds, clock, onChange });
+    const election = new Election({
+      store,
+      subscribe: keyFeed(store, KEY),
+      key: KEY,
+      candidate: name,
+      ttlSeconds,
+      clock,
+      onChange,
+    });
     running.push(election);
     election.start();
     return { election, said };
@@ -98,8 +107,8 @@ describe("Election", () => {
     const refuse = () => Promise.reject(new Error(++calls % 2 ? "ECONNREFUSED" : "Deadline exceeded"));
     store.range = refuse;
     const a = candidate(store, "peer-1");
-    await until(() => calls > 4);
-    expect(a.said).toEqual(["cannot campaign: ECONNREFUSED"]);
+    await until(() => calls > 8);
+    expect(a.said).toEqual([expect.stringMatching(/^cannot campaign: (ECONNREFUSED|Deadline exceeded)$/)]);
   });
 
   test("while etcd is at its quota, a leader stays and nobody can be elected, which is logged once", async () => {
@@ -122,7 +131,7 @@ describe("Election", () => {
     const a = candidate(store, "peer-1", undefined, 60);
     await until(() => a.election.term() !== undefined);
     const b = candidate(store, "peer-2", undefined, 60);
-    await until(() => store.watchCount === 1);
+    await until(() => store.watchCount === 2);
     const first = Number(a.election.term());
     const handedOver = a.election.stepDown();
     expect(a.election.term()).toBeUndefined();

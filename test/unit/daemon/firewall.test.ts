@@ -1,16 +1,24 @@
 import type { ClusterSpec } from "../../../lib/cluster/spec";
-import { type Alert } from "../../../lib/daemon/alerts/alert";
 import { FirewallWatch } from "../../../lib/daemon/firewall/firewall-watch";
 import { HostFirewall } from "../../../lib/daemon/firewall/host-firewall";
 import { PeerAddresses } from "../../../lib/util/peer-addresses";
 import { peers, spec } from "../cluster/fixture";
+import { Rules } from "../supervisor/support";
 
 const security = { internalPorts: "closed" } as const;
 const CLOSED = spec({ security });
 
 /** A peer with a fake nft and a fake clock. test/lab/firewall.test.ts uses the real nft. */
 function peer(...specs: ClusterSpec[]) {
-  const host = { table: "", loads: 0, failure: "", specs, alerts: [] as Alert[], warnings: [] as string[] };
+  const host = {
+    table: "",
+    loads: 0,
+    failure: "",
+    specs,
+    alerts: [] as string[],
+    isPaused: false,
+    warnings: [] as string[],
+  };
   const nft = async (script: string): Promise<string> => {
     if (host.failure) throw new Error(host.failure);
     if (/^(list|delete)/.test(script) && host.table === "") throw new Error("No such file or directory");
@@ -22,14 +30,18 @@ function peer(...specs: ClusterSpec[]) {
   let now = 0;
   const firewall = new HostFirewall("peer-1", nft);
   const watch = new FirewallWatch({
-    self: "peer-1",
     firewall,
     specs: () => host.specs,
-    alerts: { raise: (alert) => host.alerts.push(alert) },
-    log: { warn: (text: string) => void host.warnings.push(text) } as never,
+    isPaused: () => host.isPaused,
+    events: { record: (...words) => void host.warnings.push(words.join(" ")) },
     now: () => now,
   });
-  const after = (ms: number): Promise<void> => ((now += ms), watch.tick());
+  const rules = new Rules();
+  const after = async (ms: number): Promise<void> => {
+    now += ms;
+    await watch.tick();
+    host.alerts.push(...rules.at(now, { firewallError: firewall.problem }));
+  };
   return { host, firewall, after };
 }
 
@@ -45,6 +57,17 @@ test("loads the rules once, and again after somebody has flushed or edited them"
     expect(host.table).toBe(table);
   }
   expect(host.warnings).toHaveLength(2);
+});
+
+test("while automatic actions are paused, deleted rules stay deleted, but a change is applied", async () => {
+  const { host, after } = peer(CLOSED);
+  await after(0);
+  Object.assign(host, { isPaused: true, table: "" });
+  await after(60_000);
+  expect(host.table).toBe("");
+  host.specs = [{ ...CLOSED }];
+  await after(1);
+  expect(host.table).toContain("reject");
 });
 
 test("covers the peers and ports of both specs as soon as a change begins, and only the new ones after it", async () => {
@@ -70,7 +93,7 @@ test("reports rules that can't be loaded, with an alert after 15 s, and their re
   await after(15_000);
   host.failure = "";
   await after(5_000);
-  expect(host.alerts.map(({ name }) => name)).toEqual(["FIREWALL_DOWN_ALERT", "FIREWALL_UP_ALERT"]);
+  expect(host.alerts.map((line) => line.split(" ")[0])).toEqual(["FIREWALL_DOWN_ALERT", "FIREWALL_UP_ALERT"]);
   expect(firewall.problem).toBeUndefined();
 });
 

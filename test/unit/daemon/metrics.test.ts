@@ -5,6 +5,7 @@ import type { Facts, JobFact } from "../../../lib/daemon/metrics/facts";
 import { metricsText } from "../../../lib/daemon/metrics/text";
 import { createCa, issuePeerCert } from "../../../lib/pki";
 import { promtool } from "../../support/promtool";
+import { QUIET } from "../supervisor/support";
 import { FakeHost, identityOf, SECRETS, specOf } from "./support";
 
 const FACTS: Facts = {
@@ -25,7 +26,7 @@ const FACTS: Facts = {
     read: { ok: true, worked: true, since: "2026-01-01T00:00:07.500Z" },
     write: { ok: false, worked: false, since: "2026-01-01T00:00:00.000Z" },
   },
-  watchdog: { restarts: [{ component: "proxy", count: 3 }], stopped: ["proxy"] },
+  watchdog: { restarts: [{ component: "proxy", count: 3 }], looping: ["proxy"] },
   jobs: [
     {
       type: "smoke",
@@ -147,7 +148,7 @@ describe("a scrape", () => {
         leader: { peer: "peer-2", term: "12" },
         snapshot: undefined,
         drives: [],
-        watchdog: undefined,
+        supervisor: undefined,
       }),
     };
   });
@@ -160,11 +161,21 @@ describe("a scrape", () => {
     expect(of("ca")).toBeGreaterThan(of("peer"));
   });
 
-  test("reports whether clients can read and write, as the watchdog has found out", async () => {
-    const { service } = FACTS;
-    const watchdog = { restarts: [], stopped: [], peersDown: [], disks: [], service };
-    const cluster = () => ({ ...sources.cluster()!, watchdog });
-    expect((await collect({ ...sources, cluster })).service).toEqual(service);
+  test("reports whether clients can read and write, and the links, from the supervisor's snapshot", async () => {
+    const since = (at: string) => ({ ms: 0, at });
+    const read = { since: since("07.5"), worked: true, failures: 0, reason: "" };
+    const write = { since: since("00.0"), worked: false, failures: 2, reason: "timeout" };
+    const links = [{ to: "peer-3", loss: 0.25, downMs: 0 }];
+    const reports = new Map([["peer-1", { links, failed: [], failovers: 0, alerts: [] }]]);
+    const supervisor = { ...QUIET, nowMs: 120_000, canary: { operations: { read, write } }, reports };
+    const facts = await collect({ ...sources, cluster: () => ({ ...sources.cluster()!, supervisor }) });
+    expect(facts.service).toEqual({
+      read: { ok: true, worked: true, since: "07.5" },
+      write: { ok: false, worked: false, since: "00.0" },
+    });
+    expect(await metricsText({ ...facts, service: undefined })).toContain(
+      'milvus_onprem_link_loss_ratio{peer="peer-3"} 0.25',
+    );
   });
 
   test("works without etcd, without Docker and outside of any cluster", async () => {

@@ -4,6 +4,7 @@ import { NewestLeads } from "../../../lib/daemon/election/newest-leads";
 import type { Snapshot } from "../../../lib/daemon/store/records";
 import { soon } from "./jobs-support";
 import { MemoryLog, MemoryStore, specOf } from "./support";
+import { keyFeed } from "../../support/key-feed";
 
 const { peers } = specOf("/data");
 const [own, other] = peers;
@@ -54,7 +55,16 @@ test("during an upgrade, the first daemon of the new release soon leads, and sta
   const store = new MemoryStore();
   const versions: Record<string, string> = { "peer-1": "0.2.0", "peer-2": "0.1.0", "peer-3": "0.1.0" };
   const elections = new Map(
-    peers.map(({ name }) => [name, new Election({ store, key: "/leader", candidate: name, ttlSeconds: 1 })]),
+    peers.map(({ name }) => [
+      name,
+      new Election({
+        store,
+        subscribe: keyFeed(store, "/leader"),
+        key: "/leader",
+        candidate: name,
+        ttlSeconds: 1,
+      }),
+    ]),
   );
   const leader = () => {
     const found = store.kv.get("/leader");

@@ -2,9 +2,9 @@ import type { ComponentStatus, OperationStatus, PeerStatus, StatusReply } from "
 import type { Disk } from "../../../lib/plan/disk";
 import type { DaemonState } from "../../../lib/daemon/state";
 import { clusterStatus } from "../../../lib/daemon/status/cluster";
-import { clusterHealth } from "../../../lib/daemon/status/health";
+import { type Circumstances, clusterHealth } from "../../../lib/daemon/status/health";
 import { localStatus } from "../../../lib/daemon/status/local";
-import { clusterService, peerService } from "../../../lib/daemon/status/service";
+import { clusterService } from "../../../lib/daemon/status/service";
 import { activeCoordinators, lostSessions } from "../../../lib/milvus/sessions";
 import { familyOf } from "../../../lib/cluster/version";
 import { peerServices } from "../../../lib/render";
@@ -13,6 +13,8 @@ import { FakeHost, identityOf, SECRETS, specOf, temporaryDir } from "./support";
 
 const spec = specOf("/data");
 const member: DaemonState = { state: "member", spec, specDigest: "d", generation: 3 };
+
+const SERVING = { reads: { ok: true }, writes: { ok: true } };
 
 function peer(
   name: string,
@@ -88,7 +90,7 @@ describe("health of the cluster", () => {
     ["no peer is a member yet", "unformed", [peer("peer-1", { state: "forming" })]],
   ];
   test.each(cases)("%s: %s", (_what, health, peers) => {
-    expect(clusterHealth(spec, peers)).toBe(health);
+    expect(clusterHealth(spec, peers, { service: health === "down" ? undefined : SERVING })).toBe(health);
   });
   test("only etcd runs, because the cluster was stopped on purpose: stopped", () => {
     const peers = [1, 2, 3].map((i) => peer(`peer-${i}`, {}, [{ name: "proxy", health: "stopped" }]));
@@ -142,13 +144,23 @@ describe("health of the cluster", () => {
     expect(clusterService(peers)).toEqual({ reads: CAN, writes: cannot("3") });
     expect(clusterService([peer("peer-1")])).toBeUndefined();
   });
-  test("a peer reports a time only for what doesn't work", () => {
-    const at = "2026-03-01T12:01:00.000Z";
-    const facts = {
-      read: { ok: true, worked: true, since: at },
-      write: { ok: false, worked: true, since: at },
-    };
-    expect(peerService(facts)).toEqual({ reads: { ok: true }, writes: { ok: false, since: at } });
+  test.each<[string, Circumstances, StatusReply["health"]]>([
+    ["no probe has run yet", { service: undefined }, "degraded"],
+    ["no other peer has tried the virtual IP", { supervised: { virtualIp: { address: "a" } } }, "degraded"],
+    [
+      "the virtual IP is unreachable",
+      { supervised: { virtualIp: { address: "a", reachable: false } } },
+      "down",
+    ],
+    [
+      "a link is broken",
+      { supervised: { brokenLinks: [{ from: "a", to: "b", lossPercent: 30 }] } },
+      "degraded",
+    ],
+    ["a peer is out of service", { supervised: { outOfService: { peer: "a", reason: "" } } }, "degraded"],
+  ])("all components are healthy, but %s", (_, circumstances, health) => {
+    const peers = [peer("peer-1"), peer("peer-2"), peer("peer-3")];
+    expect(clusterHealth(spec, peers, { service: SERVING, ...circumstances })).toBe(health);
   });
   test("a peer is in no cluster: unformed", () => {
     expect(clusterHealth(undefined, [peer("peer-1", { state: "unjoined" })])).toBe("unformed");
@@ -213,7 +225,10 @@ describe("the status of one peer", () => {
       daemonVersion: "0.1.0",
       adapters,
     };
-    const status = await localStatus({ ...view, disks: [disk("full")] });
+    const status = await localStatus({
+      ...view,
+      snapshot: { disks: [disk("full")], canary: {}, nowMs: 0, pressure: [], hung: [] },
+    });
     expect(of(status, "etcd")!.detail).toBe(
       "the disk is full: /data has 0 B of 1.0 TiB free; Exited (2) 3 seconds ago",
     );
@@ -301,16 +316,16 @@ describe("the status of the cluster", () => {
       leader: async () => ({ peer: "peer-3", term: "12" }),
     };
   }
-  const answer = (name: string): StatusReply => ({
+  const answer = (name: string, change: Partial<PeerStatus> = {}): StatusReply => ({
     endpoints: [],
     resilience: [],
     health: "ok",
-    peers: [peer(name)],
+    peers: [peer(name, change)],
   });
 
   test("has the peers in the order of the spec, the leader with its term, and every endpoint", async () => {
     const status = await clusterStatus(
-      view(async (p) => answer(p.name)),
+      view(async (p) => answer(p.name, { service: SERVING })),
       false,
     );
     expect(status.peers.map((p) => p.name)).toEqual(["peer-1", "peer-2", "peer-3"]);

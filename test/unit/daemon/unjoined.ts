@@ -1,6 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { Daemon } from "../../../lib/daemon/daemon";
+import { HttpClient } from "../../../lib/util/http";
 import { Redactor } from "../../../lib/util/redact";
 import { createCa, issuePeerCert } from "../../../lib/pki";
 import { FakeHost, identityOf, MemoryLog, NO_IMAGES, specOf } from "./support";
@@ -16,6 +17,7 @@ export async function unjoined(path: string): Promise<Daemon> {
     host: {
       ...new FakeHost(path).adapters(specOf(path)),
       imageOffer: NO_IMAGES,
+      pollingHttp: new HttpClient(),
     },
     redactor: new Redactor(),
     log: new MemoryLog().log,

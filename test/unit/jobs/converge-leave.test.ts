@@ -43,7 +43,7 @@ describe("a peer that leaves", () => {
     expect(nginx).not.toContain("127.0.0.14");
     expect(peers.of("peer-4").host.events).toEqual([]);
     await job.run(leader, { until: "stop peer-4" });
-    expect(peers.of("peer-4").marks.why("querynode")).toBe("it no longer belongs on this peer");
+    expect(peers.of("peer-4").holds.why("querynode")).toBe("it no longer belongs on this peer");
   });
 
   test("can't leave while a collection has more replicas than query nodes would remain", async () => {
@@ -124,7 +124,7 @@ describe("an interrupted removal", () => {
         .sort(),
     ).toEqual(["etcd", ...removed.map((event) => event.slice("remove ".length))].sort());
     expect([members(), committed(peers).spec.peers]).toEqual([[...THREE, "peer-4"], from.peers]);
-    expect(peers.of("peer-4").marks.why("querynode")).toBeUndefined();
+    expect(peers.of("peer-4").holds.why("querynode")).toBeUndefined();
     expect(unfinished(peers)).toBeUndefined();
   });
 });

@@ -162,14 +162,14 @@ describe("a change", () => {
   });
 
   test("keeps the watchdog away from a container only while it recreates it", async () => {
-    const { marks, host } = peers.of("peer-2");
+    const { holds, host } = peers.of("peer-2");
     let during: string | undefined;
     host.events.push = (...items) => {
-      during ??= marks.why("querynode");
+      during ??= holds.why("querynode");
       return Array.prototype.push.apply(host.events, items);
     };
     await jobOf(peers, { from, to: warm() }).run(peers.elect("peer-1"));
-    expect([during, marks.why("querynode")]).toEqual(["a change of the cluster recreates it", undefined]);
+    expect([during, holds.why("querynode")]).toEqual(["a change of the cluster recreates it", undefined]);
   });
 });
 

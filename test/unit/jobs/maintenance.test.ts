@@ -96,12 +96,12 @@ test("keeps the watchdog away from the peer's containers only while it runs", as
   const { images } = peer.host.docker;
   const { remove } = images;
   images.remove = (id) => {
-    seen.push(peer.marks.why("querynode"));
+    seen.push(peer.holds.why("querynode"));
     return remove(id);
   };
   await clean({ dryRun: false }).run(peer);
   expect(seen).toEqual(["maintenance", "maintenance"]);
-  expect(peer.marks.why("querynode")).toBeUndefined();
+  expect(peer.holds.why("querynode")).toBeUndefined();
 });
 
 test("keeps all images if asked to", async () => {

@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { z } from "zod";
@@ -21,7 +22,7 @@ import { keys } from "../../../lib/daemon/store/keys";
 import { PEER_TASKS } from "../../../lib/daemon/tasks/registry";
 import { RemoteTasks, TermGate } from "../../../lib/daemon/tasks/remote";
 import { type PeerTask, tasksUntil, type TaskContext } from "../../../lib/daemon/tasks/task";
-import { MaintenanceMarks } from "../../../lib/daemon/watchdog/marks";
+import { Holds } from "../../../lib/daemon/supervisor/containers/holds";
 import type { CertifiedKey } from "../../../lib/pki";
 import { etcdPeerUrl } from "../../../lib/render";
 import { Redactor } from "../../../lib/util/redact";
@@ -128,10 +129,11 @@ export class Peer {
   readonly secrets: SecretsFile;
   /** What a newcomer got when it was admitted. */
   admitted: FormRequest | undefined;
-  readonly marks = new MaintenanceMarks();
+  readonly holds = new Holds();
   readonly certificates: OwnCertificates;
   gate = new TermGate();
-  readonly heard = (): Record<string, number> => ({});
+  readonly lastSeen = (): Record<string, number> => ({});
+  readonly heartbeats = { subscribe: () => Readable.from([]) };
   token: TokenInForce;
   records: ClusterRecords;
   tasks: RemoteTasks;
@@ -249,11 +251,11 @@ export class Peer {
   }
 
   taskContext(signal: AbortSignal): TaskContext {
-    const { config, ports: adapters, marks, token, certificates } = this;
+    const { config, ports: adapters, holds, token, certificates } = this;
     const leave = (): void => void this.cluster.left.push(this.name);
     const spec = this.admitted?.spec ?? this.cluster.spec;
     const beforeStop = async (): Promise<void> => undefined;
-    return { config, spec, adapters, marks, token, certificates, beforeStop, leave, signal, ...this.keeps };
+    return { config, spec, adapters, holds, token, certificates, beforeStop, leave, signal, ...this.keeps };
   }
 
   private get keeps(): Pick<TaskContext, "secrets" | "stage" | "forget"> {

@@ -71,7 +71,7 @@ test("stops proxies first, and what Milvus depends on last", async () => {
   expect(peers.of("peer-2").host.events).toEqual(
     ["proxy", "querynode", "datanode", "indexnode", "minio", "pulsar", "nginx"].map((s) => `stop ${s}`),
   );
-  expect(peers.of("peer-2").marks.why("proxy")).toBe("its VM is about to be rebooted");
+  expect(peers.of("peer-2").holds.why("proxy")).toBe("its VM is about to be rebooted");
 });
 
 test("reboots the VM automatically if the peer allows it", async () => {

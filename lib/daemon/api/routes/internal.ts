@@ -1,10 +1,11 @@
 import type { IncomingHttpHeaders } from "node:http";
+import type { Readable } from "node:stream";
 import { z } from "zod";
 import type { FormRequest, RecordsReply } from "../../../api/wire";
 import { SNAPSHOT_NAME, SnapshotDir } from "../../../backups/etcd-snapshots";
 import { PulsarData } from "../../../pulsar/data";
 import { Conflict, NotFound } from "../../../util/errors";
-import { HEARD_PATH } from "../../silence/silence";
+import { HEARTBEATS_PATH } from "../../supervisor/network/heartbeats";
 import type { TermGate } from "../../tasks/remote";
 import { type PeerTask, type TaskContext, TERM_HEADER } from "../../tasks/task";
 import { InvalidRequest } from "../problem";
@@ -20,7 +21,8 @@ export interface InternalDeps {
     | {
         readonly gate: TermGate;
         readonly taskContext: (signal: AbortSignal) => TaskContext;
-        readonly heard: () => Record<string, number>;
+        readonly lastSeen: () => Record<string, number>;
+        readonly heartbeats: { subscribe(signal: AbortSignal): Readable };
       }
     | undefined;
   readonly records: () => RecordsReply;
@@ -39,6 +41,7 @@ export function internalRoutes(deps: InternalDeps): Route[] {
     pulsarRoute(deps),
     admitRoute(deps),
     heardRoute(deps),
+    heartbeatsRoute(deps),
     recordsRoute(deps),
   ];
 }
@@ -66,16 +69,31 @@ function recordsRoute({ records }: InternalDeps): Route {
 function heardRoute({ cluster }: InternalDeps): Route {
   return route({
     method: "GET",
-    path: HEARD_PATH,
+    path: "/internal/heard",
     summary: "How long ago each other peer last contacted this one",
-    description:
-      "A peer asks this when it no longer hears from another one, because the fault may be its own.",
+    description: "For daemons before 0.3.0, which don't exchange heartbeats.",
     tag: "internal",
     access: "peer",
     replies: {
       200: { description: "Milliseconds by name of the peer", schema: z.record(z.string(), z.number()) },
     },
-    handle: async () => ({ body: cluster()?.heard() ?? {} }),
+    handle: async () => ({ body: cluster()?.lastSeen() ?? {} }),
+  });
+}
+
+function heartbeatsRoute({ cluster }: InternalDeps): Route {
+  return route({
+    method: "GET",
+    path: HEARTBEATS_PATH,
+    summary: "What this peer reaches, twice a second",
+    tag: "internal",
+    access: "peer",
+    replies: { 200: { description: "One line of JSON each", contentType: "application/x-ndjson" } },
+    handle: async ({ signal }) => {
+      const found = cluster();
+      if (!found) throw new Conflict("this peer doesn't belong to a cluster yet");
+      return { stream: found.heartbeats.subscribe(signal) };
+    },
   });
 }
 

@@ -1,6 +1,6 @@
 import type { SpecReply } from "../../../api/wire";
 import { compileSpec } from "../../../cluster/compile";
-import { predatesFirewall, withFirewallDefault } from "../../../cluster/firewall";
+import { type Predates, predatesOf, withFormerDefaults } from "../../../cluster/new-defaults";
 import { isSamePlace } from "../../../cluster/host";
 import { withDaemonOf } from "../../../cluster/same";
 import type { ClusterSpec, PeerSpec, Problem } from "../../../cluster/spec";
@@ -8,6 +8,7 @@ import type { Change } from "../../../plan/change";
 import type { Drift } from "../../../plan/drift";
 import { crowdedRefusals, type Loaded } from "../../../plan/crowded";
 import { showsNoFirewall } from "../../../plan/firewall";
+import { showsShares } from "../../../plan/summary";
 import { planRoute } from "../../../plan/route";
 import { UNKNOWN, type Diagnostic, type DraftModel } from "../../framework";
 import type { ClusterAttributes, ClusterModel } from "./schema";
@@ -36,11 +37,14 @@ export function lastHeard(kept: Private): InForce | undefined {
   return kept.inForce as InForce | undefined;
 }
 
-/** Whether an existing cluster predates the firewall. */
-export function predates(kept: Private, prior: ClusterModel): boolean {
+/** The defaults that an existing cluster predates. */
+export function predates(kept: Private, prior: ClusterModel): Predates {
   const known = lastHeard(kept);
-  if (known) return predatesFirewall(known.spec);
-  return showsNoFirewall(prior.links ?? []) && !prior.security?.internal_ports;
+  if (known) return predatesOf(known.spec);
+  return {
+    firewall: showsNoFirewall(prior.links ?? []) && !prior.security?.internal_ports,
+    resourceShares: !showsShares(prior.resilience ?? []),
+  };
 }
 
 /** The spec that a change starts from: what the peers reported last, otherwise what the state describes. */
@@ -51,7 +55,7 @@ export function startOf(
   const known = lastHeard(kept);
   if (known) return known;
   const input = specInput(prior);
-  const { spec } = compileSpec(predates(kept, prior) ? input : withFirewallDefault(input));
+  const { spec } = compileSpec(withFormerDefaults(input, predates(kept, prior)));
   return spec && { spec };
 }
 

@@ -14,6 +14,7 @@ import { restore } from "./restore";
 import { DEFAULT_CREATE_SECONDS, type ClusterAttributes, type ClusterModel } from "./schema";
 import { secretProblems } from "./secrets";
 import { specInput } from "./spec-input";
+import { warnOfSupervisor } from "./supervisor-warnings";
 
 export async function createCluster(c: CreateContext<ClusterAttributes>): Promise<Partial<ClusterModel>> {
   const { planned, signal } = c;
@@ -26,6 +27,7 @@ export async function createCluster(c: CreateContext<ClusterAttributes>): Promis
     const status = await untilRecorded(sessions, { isNew: spec === wanted, diagnostics: c.diagnostics }, () =>
       formed(c, sessions, spec),
     );
+    warnOfSupervisor(c.diagnostics, status);
     return {
       id: planned.cluster_id,
       // As planned. The next refresh reads the current state.

@@ -1,5 +1,5 @@
 import { compileSpec } from "../../../cluster/compile";
-import { withFirewallDefault } from "../../../cluster/firewall";
+import { type Predates, withNewDefaults } from "../../../cluster/new-defaults";
 import type { ClusterSpec, ClusterSpecInput, CompileResult } from "../../../cluster/spec";
 import { unknownAddress } from "../../../cluster/unknown-address";
 import {
@@ -35,15 +35,15 @@ const STAND_INS: readonly [StandIn, ...StandIn[]] = [
 type StandIn = (i: number, virtualIp: string | undefined) => string;
 type Draft = DraftModel<ClusterAttributes>;
 
-/** Undefined if more than the addresses of peers is unknown. `predates`: see withFirewallDefault. */
-export function desired(planned: Draft, marks: SecretMarks, predates = false): Desired | undefined {
+/** Undefined if more than the addresses of peers is unknown. `predates`: see withNewDefaults. */
+export function desired(planned: Draft, marks: SecretMarks, predates: Predates = {}): Desired | undefined {
   const { peers } = planned;
   if (peers === UNKNOWN || peers.some((p) => p === UNKNOWN)) return undefined;
   const addressesKnown = peers.every((p) => p !== UNKNOWN && p.address !== UNKNOWN);
   const [first, ...others] = STAND_INS;
   const inputFor = (standIn: StandIn): ClusterSpecInput | undefined => {
     const found = inputWith(planned, standIn);
-    return found && withFirewallDefault({ ...found, ...marks }, predates);
+    return found && withNewDefaults({ ...found, ...marks }, predates);
   };
   const input = inputFor(first);
   if (!input) return undefined;
@@ -71,8 +71,8 @@ function onlyKeys(config: Draft["secret_config"]): Draft["secret_config"] {
 }
 
 /** The spec of a model without unknown values. Throws a DiagnosticsError with all problems. */
-export function compiled(m: ClusterModel, marks: SecretMarks = {}, predates = false): ClusterSpec {
-  const { spec, problems } = compileSpec(withFirewallDefault({ ...specInput(m), ...marks }, predates));
+export function compiled(m: ClusterModel, marks: SecretMarks = {}, predates: Predates = {}): ClusterSpec {
+  const { spec, problems } = compileSpec(withNewDefaults({ ...specInput(m), ...marks }, predates));
   if (spec) return spec;
   const errors = problems.filter((p) => p.severity === "error");
   throw new DiagnosticsError(errors.map((p) => ({ severity: "error", summary: p.message })));

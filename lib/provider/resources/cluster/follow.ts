@@ -1,5 +1,5 @@
 import { compileSpec } from "../../../cluster/compile";
-import { predatesFirewall, withFirewallDefault } from "../../../cluster/firewall";
+import { predatesOf, withFormerDefaults } from "../../../cluster/new-defaults";
 import { inputOf } from "../../../cluster/input";
 import { sameSpec, withDaemonOf, withoutInstances } from "../../../cluster/same";
 import type { ClusterSpec, ClusterSpecInput } from "../../../cluster/spec";
@@ -44,21 +44,21 @@ export function follow(state: ClusterModel, found: ClusterSpec): Followed {
   return { state: withDefaults(followed, state.peers, spec), missed: known ? differences(known, spec) : [] };
 }
 
-/** The spec that a state describes, with the firewall's default that applied when the current spec was made. */
+/** The spec that a state describes, with the defaults that applied when the current spec was made. */
 export function specOf(state: ClusterModel, current: ClusterSpec): ClusterSpec | undefined {
-  const input = specInput(state);
-  return compileSpec(predatesFirewall(current) ? input : withFirewallDefault(input)).spec;
+  return compileSpec(withFormerDefaults(specInput(state), predatesOf(current))).spec;
 }
 
 /** The attributes for an input, without peers and secrets: the reverse of specInput. */
 export function specAttributes(input: ClusterSpecInput): Partial<ClusterModel> {
-  const { config, security, ...others } = input;
+  const { config, security, resourceShares, ...others } = input;
   // Programs leave the default out.
   const internalPorts = security?.internalPorts === "closed" ? undefined : security?.internalPorts;
   const text = config && Object.fromEntries(Object.entries(config).map(([k, v]) => [k, String(v)]));
   const known = {
     ...others,
     security: security && { ...security, internalPorts },
+    resourceShares: resourceShares ? undefined : resourceShares,
     peers: undefined,
     secretConfig: undefined,
     outsideSecrets: undefined,

@@ -35,9 +35,7 @@ export function planCluster(c: PlanContext<ClusterAttributes>): void {
   if (c.prior !== null && c.planned.restore_from !== null && c.changed("restore_from")) restoresNothing(c);
   const marks = secretMarks(c.planned, c.prior, lastHeard(c.private)?.spec);
   const wanted =
-    marks === UNKNOWN
-      ? undefined
-      : desired(c.planned, marks, c.prior !== null && predates(c.private, c.prior));
+    marks === UNKNOWN ? undefined : desired(c.planned, marks, c.prior ? predates(c.private, c.prior) : {});
   if (!wanted) return leaveOpen(c);
   // While addresses are unknown, a spec is accepted if any kind of address makes it valid.
   const { problems, spec } = wanted.results.find((result) => result.spec) ?? wanted.results[0];

@@ -13,6 +13,7 @@ import { driftOf, lastHeard, remember, rememberLoaded, type InForce } from "./ch
 import { contextOf, described, rendered, seen } from "./described";
 import { follow } from "./follow";
 import { firstStatus, sessionsFor, unformed } from "./peers";
+import { warnOfSupervisor } from "./supervisor-warnings";
 import type { ClusterAttributes, ClusterModel } from "./schema";
 
 export async function readCluster(c: StateContext<ClusterAttributes>): Promise<ClusterModel> {
@@ -23,6 +24,7 @@ export async function readCluster(c: StateContext<ClusterAttributes>): Promise<C
     if (!status) return { ...state, ...(await lookWithoutAnswer(sessions, c)), context: contextOf(state) };
     if (status.health === "stopped") warnStopped(c);
     if (!status.cluster) warnUnformed(c);
+    warnOfSupervisor(c.diagnostics, status);
     // Peers that say they are in no cluster have lost nothing that an apply should restore.
     const unformed = { ...state, drift: state.drift && [] };
     const found = status.cluster ? await lookAtCluster(sessions, c, status) : unformed;

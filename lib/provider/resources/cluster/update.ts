@@ -18,6 +18,7 @@ import { lookAtSpec } from "./read";
 import { DEFAULT_UPDATE_SECONDS, type ClusterAttributes, type ClusterModel } from "./schema";
 import { mustCheckOutsideSecrets, clusterSecrets, secretMarks, secretProblems } from "./secrets";
 import { specInput } from "./spec-input";
+import { warnOfSupervisor } from "./supervisor-warnings";
 
 export async function updateCluster(c: UpdateContext<ClusterAttributes>): Promise<Partial<ClusterModel>> {
   const { planned, prior, signal } = c;
@@ -52,7 +53,9 @@ async function changed(c: UpdateContext<ClusterAttributes>): Promise<Partial<Clu
   return withSessions(sessions, async () => {
     // Some peer may not know of the change yet, and then the state would record the old generation.
     const inForce = await lookAtSpec(sessions, c, { linearizable: true });
-    return seen(await settledStatus(sessions, signal, inForce?.generation));
+    const status = await settledStatus(sessions, signal, inForce?.generation);
+    warnOfSupervisor(c.diagnostics, status);
+    return seen(status);
   });
 }
 

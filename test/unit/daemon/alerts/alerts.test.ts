@@ -1,16 +1,14 @@
 import * as http from "node:http";
 import type { AddressInfo } from "node:net";
 import type { AlertFormat } from "../../../../lib/cluster/spec";
-import { alertLine } from "../../../../lib/daemon/alerts/alert";
+import { type Alert, alertLine } from "../../../../lib/daemon/alerts/alert";
 import { Alerts } from "../../../../lib/daemon/alerts/alerts";
 import {
   peerDown,
-  peerUp,
+  resolution,
   restarted,
   restartLoop,
-  restartLoopOver,
   serviceDown,
-  serviceUp,
 } from "../../../../lib/daemon/alerts/catalogue";
 import { Webhook } from "../../../../lib/daemon/alerts/webhook";
 import { HttpClient } from "../../../../lib/util/http";
@@ -19,6 +17,10 @@ import { eventually } from "../../../support/eventually";
 import { MemoryLog, SECRETS } from "../support";
 
 const PEER = { name: "peer-3", address: "198.18.0.13" };
+const peerUp = (peer: typeof PEER, ms: number): Alert => resolution(peerDown(peer, 3, 30_000), ms);
+const serviceUp = (node: string, ms: number): Alert => resolution(serviceDown(node, ["read"], 0, ""), ms);
+const restartLoopOver = (node: string, component: string, ms: number): Alert =>
+  resolution(restartLoop({ node, component, reason: "" }, 3, 0), ms);
 const PATH = "/services/T0/B0/key-of-the-webhook";
 
 /** A receiver of webhooks that answers what a test says, then 200. */

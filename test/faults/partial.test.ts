@@ -1,0 +1,169 @@
+/** Faults that leave all VMs running. Service must return while the fault is in place; bench/failover.ts measures how soon. */
+import { DataType } from "@zilliz/milvus2-sdk-node";
+import type { Lab, Vm } from "../../lab";
+import { check, openMilvus } from "../../lib/milvus/client";
+import { eventually } from "../support/eventually";
+import { onlyLong } from "../support/long";
+import { actionsSince, clientsOf, hang, withVirtualIp } from "../support/partial-faults";
+import { alertsOn, onPeer, rootPassword, statusOf, untilHealthy } from "../support/peers";
+import { type SharedCluster, virtualIpOf } from "../support/shared-cluster";
+
+jest.setTimeout(15 * 60_000);
+
+/** Shorter than Docker's health checks and the watchdog together would need to restart a hung role. */
+const SERVICE_MS = 45_000;
+const { test: rarely } = onlyLong("a cut link and a hung proxy show the same in a short run");
+
+let cluster: SharedCluster;
+let lab: Lab;
+let since: string;
+
+beforeAll(async () => {
+  cluster = await withVirtualIp();
+  ({ lab } = cluster);
+});
+beforeEach(() => void (since = new Date().toISOString()));
+afterEach(() => Promise.all(lab.vms.map((vm) => lab.heal(vm))));
+
+test("a proxy hangs: every load balancer serves again, and it is restarted", async () => {
+  const clients = await clientsOf(cluster, lab.vms);
+  await hang(lab, lab.vm(1), "proxy");
+  await clients.settled(10, SERVICE_MS);
+  console.log(clients.noticed());
+  await untilHealthy(lab, lab.vm(1));
+  expect(await clients.stop()).toEqual([]);
+  expect(await actionsSince(lab, since)).toContain("peer-1 force-restart proxy");
+});
+
+test("the link between peer-1 and peer-3 is cut: one is out of service until it is repaired", async () => {
+  const out = await outOfService(
+    lab.vms,
+    () => lab.partition(lab.vm(1), [lab.vm(3)]),
+    async () => {
+      expect(await onPeer(lab, 2, "milvus-onprem status || true")).toMatch(
+        /network +peer-1 can't reach peer-3/,
+      );
+      const alerts = (): Promise<string[][]> =>
+        Promise.all([1, 2, 3].map((n) => alertsOn(lab, n, "LINK_DOWN_ALERT")));
+      const isNamed = async (): Promise<boolean> =>
+        (await alerts()).join().includes("node=peer-1 peer=peer-3 loss=100%");
+      await eventually("an alert names the link", 30_000, isNamed);
+    },
+  );
+  expect(["peer-1", "peer-3"]).toContain(out);
+});
+
+rarely("packets from Pulsar's host to peer-3 are dropped: peer-3 is taken out, not that host", async () => {
+  expect(await outOfService(lab.vms, () => lab.loseIncoming(lab.vm(3), 1, [lab.vm(2)]))).toBe("peer-3");
+});
+
+rarely("30 % of the packets to peer-3 are lost: nothing restarts on the healthy peers", async () => {
+  expect(await outOfService(lab.vms.slice(0, 2), () => lab.loseIncoming(lab.vm(3), 0.3))).toBe("peer-3");
+  expect((await actionsSince(lab, since)).filter((action) => /^peer-[12] .*restart/.test(action))).toEqual(
+    [],
+  );
+});
+
+rarely(
+  "all VMs are starved of CPU: the pressure is reported, and etcd, MinIO, nginx and Pulsar keep running",
+  async () => {
+    await untilHealthy(lab, lab.vm(1));
+    const burn = "for i in $(seq 24); do timeout 240 sh -c 'while :; do :; done' & done; wait";
+    const burning = lab.vms.map(({ index }) => onPeer(lab, index, burn, 400_000));
+    await Promise.all(burning);
+    await untilHealthy(lab, lab.vm(1), 600_000);
+    expect(await alertsOn(lab, 1, "PRESSURE_ALERT")).not.toEqual([]);
+    const actions = await actionsSince(lab, since);
+    console.log(actions.join("\n"));
+    expect(actions.filter((action) => /restart (etcd|minio|nginx|pulsar)/.test(action))).toEqual([]);
+  },
+);
+
+rarely("while automatic actions are paused, nothing is restarted; afterwards it is", async () => {
+  await onPeer(lab, 1, "milvus-onprem pause --reason 'a test'");
+  await onPeer(lab, 3, "docker kill milvus-indexnode && docker restart milvus-onprem");
+  await new Promise((resolve) => setTimeout(resolve, 70_000));
+  expect((await statusOf(lab, lab.vm(3))).paused).toMatchObject({ reason: "a test" });
+  expect(await actionsSince(lab, since)).toEqual([]);
+  await onPeer(lab, 3, "milvus-onprem unpause");
+  await untilHealthy(lab, lab.vm(1));
+  expect(await actionsSince(lab, since)).toEqual(["peer-3 start indexnode"]);
+});
+
+// Last, because a failure leaves the cluster without query nodes.
+rarely(
+  "a collection that doesn't fit into a query node's memory fails to load, and takes nothing down",
+  async () => {
+    const { deployment } = cluster;
+    await deployment.synth({
+      virtualIp: `${virtualIpOf(lab)}/24`,
+      cluster: { resources: { query: { memoryMb: 256 } } },
+    });
+    await deployment.must("apply", "-input=false", "-no-color", "-auto-approve");
+    const clients = await clientsOf(cluster, lab.vms);
+    const starts = (): Promise<string[]> =>
+      Promise.all(
+        [1, 2, 3].map((n) =>
+          onPeer(lab, n, "docker inspect --format '{{.State.StartedAt}}' $(docker ps -q) | sort"),
+        ),
+      );
+    const before = await starts();
+    const milvus = await openMilvus(`${lab.vm(1).address}:19537`, await rootPassword(deployment), {
+      connectMs: 120_000,
+    });
+    const collection_name = "oversized";
+    const fields = [
+      { name: "id", data_type: DataType.Int64, is_primary_key: true, autoID: true },
+      { name: "v", data_type: DataType.FloatVector, dim: 2_048 },
+    ];
+    check(await milvus.createCollection({ collection_name, fields }));
+    // 800 MiB, which is more than the three query nodes have together.
+    const data = Array.from({ length: 2_000 }, () => ({ v: Array.from({ length: 2_048 }, Math.random) }));
+    for (let i = 0; i < 51; i++) check((await milvus.insert({ collection_name, data })).status);
+    await milvus.flushSync({ collection_names: [collection_name] });
+    check(
+      await milvus.createIndex({ collection_name, field_name: "v", index_type: "FLAT", metric_type: "L2" }),
+    );
+    check(await milvus.loadCollectionAsync({ collection_name }));
+    const reason = async (): Promise<string> =>
+      (await milvus.getLoadingProgress({ collection_name })).status.reason;
+    await eventually("Milvus rejects it", 180_000, async () => /memory|OOM/i.test(await reason()), 1_000);
+    check(await milvus.dropCollection({ collection_name }));
+    await milvus.closeConnection();
+    await clients.settled(10, SERVICE_MS);
+    expect([await starts(), await clients.stop()]).toEqual([before, []]);
+  },
+);
+
+/** Returns the peer that was taken out of service. `vms`: those whose load balancers must serve. */
+async function outOfService(
+  vms: readonly Vm[],
+  fault: () => Promise<void>,
+  meanwhile?: () => Promise<void>,
+): Promise<string> {
+  const clients = await clientsOf(cluster, vms);
+  await fault();
+  const status = () => statusOf(lab, lab.vm(2));
+  await eventually(
+    "a peer is out of service",
+    SERVICE_MS,
+    async () => (await status()).outOfService !== undefined,
+    2_000,
+  );
+  await clients.settled(20, SERVICE_MS);
+  console.log(`with the fault: ${clients.noticed()}`);
+  const { outOfService: out, health } = await status();
+  expect(health).toBe("degraded");
+  await meanwhile?.();
+  await Promise.all(lab.vms.map((vm) => lab.heal(vm)));
+  await untilHealthy(lab, lab.vm(2), 600_000);
+  await clients.settled(10, 120_000);
+  console.log(`and until it was back: ${clients.noticed()}`);
+  expect(await clients.stop()).toEqual([]);
+  const moves = (await actionsSince(lab, since)).filter((action) => action.includes("-service"));
+  expect(moves.map((move) => move.replace(/^\S+ /, ""))).toEqual([
+    `take-out-of-service ${out!.peer}`,
+    `return-to-service ${out!.peer}`,
+  ]);
+  return out!.peer;
+}
