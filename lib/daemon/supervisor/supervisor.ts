@@ -183,6 +183,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
     tasks.run("watchdog", intervalMs, async () => {
       await watchdog.reconcile({
         mode: s.mayAct ? "auto" : "monitor",
+        isPaused: s.paused !== undefined,
         roles: rolesIn(s.spec).map(({ name }) => name),
         stopped: s.stopped,
         pressure: s.pressure,

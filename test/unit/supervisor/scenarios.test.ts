@@ -298,6 +298,21 @@ describe("off switches", () => {
     c.put(KEYS.paused, undefined);
     await recovers();
   });
+
+  test("a container that exits during a pause, while its daemon is down, is started afterwards", async () => {
+    await start();
+    const vm = c.vm(3);
+    void vm.daemon!.stop();
+    await c.until("the daemon has stopped", 10_000, () => !vm.daemon);
+    c.put(KEYS.paused, { since: new Date().toISOString() });
+    vm.exit("querynode", 137, true);
+    c.startDaemon(vm);
+    await c.run(70_000);
+    expect(c.actions("start")).toEqual([]);
+    c.put(KEYS.paused, undefined);
+    await recovers();
+    expect(c.actions("start")).toEqual(["peer-3 start querynode"]);
+  });
 });
 
 describe("the virtual IP", () => {

@@ -98,14 +98,16 @@ class ComponentDecision implements Decision {
   }
 
   private remembered(component: Component, history: History, verdict: Verdict | undefined): History {
-    const { nowMs } = this.seen;
+    const { nowMs, isPaused = false } = this.seen;
     const { fault, isManual = false } = verdict ?? {};
+    const isUp = component.phase === "running" || component.phase === "restarting";
     return {
       ...history,
       healthySinceMs: verdict ? undefined : (history.healthySinceMs ?? nowMs),
       isFull: verdict && (history.isFull || isFull(component)),
       lackedMs: waitsFor(this.service, this.seen) === undefined ? history.lackedMs : nowMs,
-      seenUp: history.seenUp || component.phase === "running" || component.phase === "restarting",
+      // What exits during a pause is started afterwards, even if no daemon saw it exit.
+      seenUp: history.seenUp || isUp || isPaused,
       stoppedManually: history.stoppedManually || isManual,
       fault,
       noted: fault ? history.noted : false,

@@ -10,6 +10,8 @@ export interface Observation {
   /** Name of this peer. */
   readonly node: string;
   readonly mode: WatchdogMode;
+  /** An operator has paused automatic actions. */
+  readonly isPaused?: boolean;
   readonly nowMs: number;
   /** When the watchdog started. */
   readonly beganMs: number;

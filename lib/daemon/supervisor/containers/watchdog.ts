@@ -46,7 +46,7 @@ export interface WatchdogOptions {
 }
 
 /** What the rest of the supervisor contributes to one pass. */
-export interface Context extends Pick<Observation, "mode" | "roles" | "stopped" | "pressure"> {
+export interface Context extends Pick<Observation, "mode" | "isPaused" | "roles" | "stopped" | "pressure"> {
   /** Adds what Docker doesn't know. */
   readonly annotate: (found: Component[]) => Promise<Component[]>;
   /** Missing dependencies by component. While all are healthy, only full disks matter. */
