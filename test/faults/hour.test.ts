@@ -8,6 +8,7 @@ import { onlyLong } from "../support/long";
 import { rootPassword, statusOf, STATUS_PAUSE_MS } from "../support/peers";
 import { Probe } from "../support/probe";
 import { Random } from "../support/random";
+import { virtualIpOf } from "../support/shared-cluster";
 
 const NAME = "hour";
 /** A run prints its seed, with which it can be repeated. MINUTES makes it shorter. */
@@ -30,7 +31,7 @@ rarely("no row is lost, no deleted row returns, and each VM recovers automatical
   const centre = await dataCentre({ name: NAME, dataDiskMiB: 12 * 1024 });
   lab = centre.lab;
   const deployment = Deployment.create(NAME, centre);
-  const virtualIp = lab.host.address.replace(/\d+$/, "10");
+  const virtualIp = virtualIpOf(lab);
   await deployment.synth({ virtualIp: `${virtualIp}/24` });
   await deployment.must("apply", "-input=false", "-no-color", "-auto-approve");
   const clients = await Probe.start({

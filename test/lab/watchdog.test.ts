@@ -25,6 +25,7 @@ const WELL = "trap 'exit 0' TERM; rm -f /sick; sleep infinity & wait";
 
 let lines: string[];
 let sentences: string[];
+let passes = 0;
 let stop = async (): Promise<void> => undefined;
 const { components } = new DockerAdapter({ project: PROJECT });
 
@@ -119,6 +120,7 @@ async function watch(settled = true): Promise<void> {
       heldBy: () => undefined,
     });
     lines.push(...rules.at(now(), { containers: watchdog.states }));
+    passes += 1;
   };
   const timer = setInterval(() => {
     tasks.run("events", 0, () => watchdog.docker.listen(stopping.signal));
@@ -140,7 +142,8 @@ function said(...words: unknown[]): void {
 /** Waits for several ticks. */
 async function saidNothingElse(): Promise<void> {
   const before = [...lines];
-  await new Promise((resolve) => setTimeout(resolve, 5 * QUICK.tickMs));
+  const until = passes + 5;
+  await eventually("five more passes", 30_000, async () => passes >= until);
   expect(lines).toEqual(before);
 }
 

@@ -10,7 +10,7 @@ export type Action = "restart" | "kill" | "start" | "stop" | "remove";
 /** What to do about one component. */
 export interface Decision {
   readonly service: string;
-  /** To be remembered until the next seen. */
+  /** To be remembered until the next pass. */
   readonly history: History;
   readonly action?: Action;
   /** For the action. */

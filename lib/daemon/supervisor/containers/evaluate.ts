@@ -5,7 +5,7 @@ import type { StopRecord } from "../../store/records";
 import { faultAfter, type Fault, type History } from "./history";
 import { BASE, type Limits } from "./limits";
 
-/** What the watchdog sees at one seen. */
+/** What the watchdog sees in one pass. */
 export interface Observation {
   /** Name of this peer. */
   readonly node: string;

@@ -19,7 +19,7 @@ export interface History {
   readonly inBackoff?: boolean;
   /** When it last lacked something that it needs. */
   readonly lackedMs?: number;
-  /** Exit codes of crashes after which Docker has started it since the last seen. */
+  /** Exit codes of crashes after which Docker has started it since the last pass. */
   readonly crashes: readonly number[];
   /** etcd has exceeded its quota, and has not been healthy since. */
   readonly isFull?: boolean;

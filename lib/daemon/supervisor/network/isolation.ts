@@ -107,7 +107,7 @@ export class Isolation {
   async stop(spec: ClusterSpec): Promise<void> {
     await this.o.tasks.settled(["nftables"]);
     if (this.loaded)
-      await this.o.block({ ...portsOf(spec), unreachable: [], isolated: [], local: [], avoided: [] });
+      await this.o.block({ ...portsToBlock(spec), unreachable: [], isolated: [], local: [], avoided: [] });
   }
 
   private block(s: ClusterSnapshot, lost: ReadonlyMap<string, string>, out: string | undefined): void {
@@ -126,7 +126,7 @@ export class Isolation {
     const ips = (names: readonly string[]): string[] =>
       names.flatMap((name) => resolve(peerOf(s.spec, name).address));
     const rules: Blocked = {
-      ...portsOf(s.spec),
+      ...portsToBlock(s.spec),
       unreachable: ips(unreachablePeers(s).filter((name) => peers.has(name))),
       isolated: ips([...peers.keys()]),
       local: [...local.keys()].flatMap((service) => listenPorts(s.spec, service)),
@@ -190,7 +190,7 @@ export class Isolation {
   }
 }
 
-const portsOf = oncePerSpec((spec): Pick<Blocked, "ports" | "proxyPort"> => {
+const portsToBlock = oncePerSpec((spec): Pick<Blocked, "ports" | "proxyPort"> => {
   const ports = new Set(spec.peers.flatMap(({ name }) => remotePorts(spec, name)));
   ports.delete(spec.ports.daemon);
   return { ports: [...ports], proxyPort: spec.ports.milvus };

@@ -25,7 +25,10 @@ const OUTRANKED_MS = 4_000;
 /** How long a peer at which the address didn't work defers to the others. */
 const SUSPECT_MS = 300_000;
 /** Longer than a daemon before 0.3.0 holds the lease without taking the address. */
-const USURPED_MS = 5_000;
+const LEASE_LOST_MS = 5_000;
+/** Tasks with the same name never overlap, which serialises all changes of the address. */
+const MOVE_TASK = "moving the virtual IP";
+const CHECK_TASK = "checking the virtual IP";
 /** Components that clients' connections pass through. */
 export const DATA_PATH = ["nginx", "proxy", "standalone"];
 
@@ -62,7 +65,7 @@ export class Holder {
   constructor(private readonly o: HolderOptions) {
     this.holds = o.address.isLocal();
     // Its port or its forwarding may have changed.
-    if (this.holds) o.tasks.run("moving the virtual IP", 0, () => o.address.add());
+    if (this.holds) o.tasks.run(MOVE_TASK, 0, () => o.address.add());
     const isEligible = (): Promise<boolean> => this.isEligible();
     this.election = o.election({ ttlSeconds: TTL_SECONDS, isEligible, onChange: () => this.move() });
     this.election.start();
@@ -92,7 +95,7 @@ export class Holder {
     this.unfit = broken ?? this.whyOutranked(s, isSuspect);
     const isSettled = this.missed.address + this.missed.own === 0 && (this.holds || this.reachable);
     const intervalMs = !isSettled ? 0 : this.holds ? CHECK_MS.holder : CHECK_MS.standby;
-    if (!s.stopped) this.o.tasks.run("checking the virtual IP", intervalMs, () => this.check(s));
+    if (!s.stopped) this.o.tasks.run(CHECK_TASK, intervalMs, () => this.check(s));
     this.checkDuplicates(s);
     this.move();
   }
@@ -101,7 +104,7 @@ export class Holder {
   async stop(stays: boolean): Promise<void> {
     const { s } = this;
     this.s = undefined;
-    await this.o.tasks.settled(["moving the virtual IP", "checking the virtual IP"]);
+    await this.o.tasks.settled([MOVE_TASK, CHECK_TASK]);
     if (this.holds && (!stays || (s && !(await this.acceptsLocally(s))))) await this.o.address.remove();
     await this.election.stop();
   }
@@ -129,10 +132,11 @@ export class Holder {
   private whyRelease(s: ClusterSnapshot): string | undefined {
     const hasLease = this.election.term() !== undefined;
     // If two peers have it, the one that has stalled or lost the lease yields first. The other only does if that one's daemon is down.
-    const patience = hasLease && s.sinceStallMs > OUTRANKED_MS ? MISSES : 1;
-    if (this.duplicates >= patience) return "another host has it too";
+    const threshold = hasLease && s.sinceStallMs > OUTRANKED_MS ? MISSES : 1;
+    if (this.duplicates >= threshold) return "another host has it too";
     const holder = s.records?.virtualIp ?? s.self;
-    if (this.lasts("usurped", !hasLease && holder !== s.self, USURPED_MS)) return `${holder} holds its lease`;
+    if (this.lasts("lease lost", !hasLease && holder !== s.self, LEASE_LOST_MS))
+      return `${holder} holds its lease`;
     return s.paused && !s.stopped ? undefined : this.unfit;
   }
 
@@ -142,7 +146,7 @@ export class Holder {
     if (!s) return;
     const release = this.holds ? this.whyRelease(s) : undefined;
     if (release === undefined && (this.holds || election.term() === undefined)) return;
-    tasks.run("moving the virtual IP", 0, async () => {
+    tasks.run(MOVE_TASK, 0, async () => {
       try {
         if (release !== undefined) {
           await address.remove();
@@ -184,7 +188,7 @@ export class Holder {
     if (works && this.missed.own === 0) return;
     this.missed.own = (await this.acceptsLocally(s)) ? 0 : this.missed.own + 1;
     if (this.missed.address % RESTORE_CHECKS !== 1 || this.missed.own > 0 || s.paused) return;
-    tasks.run("moving the virtual IP", 0, async () => {
+    tasks.run(MOVE_TASK, 0, async () => {
       if (!this.holds) return;
       await address.add();
       events.record("restore", ip, "it accepted no connection");
