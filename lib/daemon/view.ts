@@ -1,4 +1,5 @@
 import type { Readable } from "node:stream";
+import { isDeepStrictEqual } from "node:util";
 import { version } from "../../package.json";
 import { peerClient } from "../api/peers";
 import type {
@@ -25,7 +26,7 @@ import type { HostAdapters } from "./host";
 import type { OwnCertificates } from "./identity/certificates";
 import type { Runtime } from "./runtime";
 import type { DaemonState } from "./state";
-import { clusterStatus, type ClusterView } from "./status/cluster";
+import { clusterStatus, supervision, type ClusterView } from "./status/cluster";
 import { clusterDrift, type DriftView, localDrift } from "./status/drift";
 import { loadedAt } from "./status/loaded";
 import { localStatus } from "./status/local";
@@ -57,9 +58,8 @@ const LOADED_MS = 4_000;
 export class View implements ClusterActions {
   private readonly own = new Cached(() => this.look(true));
   private readonly whole = new Cached(() => this.look(false));
-  /** State of this peer, and whether its cluster was stopped, in the last status. */
-  private reported:
-    { readonly state: DaemonState; readonly stopped: boolean; readonly paused: unknown } | undefined;
+  /** What the cached status is based on. */
+  private reported: unknown;
 
   constructor(private readonly o: ViewOptions) {}
 
@@ -84,13 +84,10 @@ export class View implements ClusterActions {
   }
 
   status(localOnly: boolean): Promise<StatusReply> {
-    // Don't show a cached status after this peer has joined or left, or the cluster was stopped, started or paused.
-    const now = { state: this.o.state(), stopped: this.stopped, paused: this.o.runtime()?.snapshot?.paused };
-    if (
-      this.reported?.state !== now.state ||
-      this.reported.stopped !== now.stopped ||
-      this.reported.paused !== now.paused
-    ) {
+    // A cached status must not contradict what this peer knows without asking.
+    const snapshot = this.o.runtime()?.snapshot;
+    const now = [this.o.state(), this.stopped, snapshot && supervision(snapshot)];
+    if (!isDeepStrictEqual(this.reported, now)) {
       this.own.forget();
       this.whole.forget();
       this.reported = now;

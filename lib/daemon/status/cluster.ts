@@ -48,9 +48,10 @@ export async function clusterStatus(view: ClusterView, localOnly: boolean): Prom
   const peers = inOrder(spec?.peers ?? [], [self, ...answers]);
   const service = clusterService(peers);
   const address = spec?.virtualIp;
-  const supervised = view.snapshot
-    ? supervision(view.snapshot)
-    : { virtualIp: address ? { address } : undefined };
+  const known = view.snapshot && supervision(view.snapshot);
+  // Until its next tick, the supervisor may not know of a new address, and so hasn't checked it.
+  const isCurrent = known?.virtualIp?.address === address;
+  const supervised = isCurrent ? known : { ...known, virtualIp: address ? { address } : undefined };
   const lost = spec && !view.stopped ? lossesOf(spec, peers, view.lostDrives?.()) : undefined;
   return {
     cluster: spec && {

@@ -9,6 +9,7 @@ import { activeCoordinators, lostSessions } from "../../../lib/milvus/sessions";
 import { familyOf } from "../../../lib/cluster/version";
 import { peerServices } from "../../../lib/render";
 import type { PeerAddress } from "../../../lib/cluster/spec";
+import { QUIET } from "../supervisor/support";
 import { FakeHost, identityOf, SECRETS, specOf, temporaryDir } from "./support";
 
 const spec = specOf("/data");
@@ -341,6 +342,16 @@ describe("the status of the cluster", () => {
     const service = { reads: { ok: true }, writes: { ok: false, since: "2026-03-01T12:01:00.000Z" } };
     const all = { ...view(async (p) => answer(p.name)), local: async () => peer("peer-2", { service }) };
     expect(await clusterStatus(all, false)).toMatchObject({ service, health: "down" });
+  });
+
+  test("isn't ok before the supervisor has seen a new virtual IP", async () => {
+    const all = { ...view(async (p) => answer(p.name, { service: SERVING })), snapshot: QUIET };
+    expect((await clusterStatus(all, false)).health).toBe("ok");
+    const state = { ...member, spec: { ...spec, virtualIp: "198.18.0.10/24" } };
+    expect(await clusterStatus({ ...all, state }, false)).toMatchObject({
+      virtualIp: { address: "198.18.0.10/24" },
+      health: "degraded",
+    });
   });
 
   test("reports a peer that refuses, and one that never answers, within the deadline", async () => {
