@@ -4,8 +4,8 @@ import type { BackupsSpec } from "../cluster/spec";
 import type { Log } from "../util/log";
 import { messageOf } from "../util/wait";
 import { PeriodicTask, type PeriodicTaskOptions } from "../util/periodic-task";
-import type { Alert, AlertSink } from "./alerts/alert";
-import { type Scheduled, scheduledFailed, scheduledLate, scheduledMade } from "./alerts/catalogue";
+import type { Alert } from "./alerts/alert";
+import { type Scheduled, scheduledFailed, scheduledLate } from "./alerts/catalogue";
 import { hasEnded } from "./jobs/record";
 
 /** A type of job that the leader submits by a schedule. */
@@ -41,19 +41,27 @@ export function isScheduled(name: string): boolean {
 }
 
 export interface BackupScheduleOptions extends PeriodicTaskOptions {
-  readonly duty: Duty;
-  /** Checked after this one, so that a drill tests the backup that is due at the same time. */
-  readonly next?: BackupSchedule;
   /** The settings in force. */
   readonly backups: () => BackupsSpec | undefined;
+  /** The cluster is stopped, automatic actions are paused, or the spec is unknown. */
+  readonly isSuspended: () => boolean;
   readonly leads: () => boolean;
   readonly jobs: () => readonly Job[];
   readonly submit: (request: JobRequest) => Promise<unknown>;
-  readonly alerts: AlertSink;
   readonly log: Pick<Log, "info" | "warn">;
   /** Wall clock. @default Date.now */
   readonly clock?: () => number;
 }
+
+/** What the jobs of one schedule show. Without a problem, the schedule works or doesn't exist. */
+export interface ScheduleState {
+  /** `atMs` grows with each further job that fails or is missed. */
+  readonly problem?: { readonly alert: Alert; readonly atMs: number };
+  readonly lastGood?: Job;
+}
+
+/** A schedule is missing while its state is unknown. */
+export type ScheduleStates = Partial<Record<Scheduled, ScheduleState>>;
 
 /** A new leader submits a job that was due up to this long ago. After a longer outage it waits for the next time. */
 const CATCH_UP_MS = 600_000;
@@ -61,98 +69,82 @@ const CATCH_UP_MS = 600_000;
 const GRACE_MS = 600_000;
 
 /**
- * Submits a job each time it is due. The time is the job's idempotency key, so a change of the leader doesn't repeat it. Raises alerts if a
- * job has failed, or if none has succeeded for two times in a row.
+ * The leader submits a job each time it is due. The time is the job's idempotency key, so a change of the leader doesn't repeat it. Every
+ * peer keeps the `states`, from which the supervisor raises alerts.
  */
 export class BackupSchedule extends PeriodicTask<BackupScheduleOptions> {
   protected override readonly runsAtStart = false;
+  readonly states: ScheduleStates = {};
   /** The last due time that has a job. */
-  private handled = 0;
-  /** Since when this peer leads with the current schedule. It doesn't report missing backups from before. */
-  private since: { readonly ms: number; readonly schedule: string } | undefined;
-  /** Id of the last job whose outcome was reported. */
-  private reported: string | undefined;
-  /** The last due time for which missing backups were reported. */
-  private lateSince: number | undefined;
-  private isBad = false;
+  private readonly handled = new Map<Duty, number>();
+  /** Since when this daemon knows a schedule. Jobs that were due before that don't count as missed. */
+  private readonly since = new Map<Duty, { readonly ms: number; readonly schedule: string }>();
 
+  /** In this order, so that a drill tests the backup that is due at the same time. */
   async tick(): Promise<void> {
-    await this.look().catch((error: unknown) =>
-      this.o.log.warn(`backups cannot be scheduled: ${messageOf(error)}`),
-    );
-    await this.o.next?.tick();
+    for (const duty of [BACKUPS, DRILLS])
+      await this.check(duty).catch((error: unknown) =>
+        this.o.log.warn(`backups cannot be scheduled: ${messageOf(error)}`),
+      );
   }
 
-  private async look(): Promise<void> {
+  private async check(duty: Duty): Promise<void> {
     const backups = this.o.backups();
-    const schedule = backups && this.o.duty.schedule(backups);
-    if (schedule === undefined || !this.o.leads()) {
-      this.since = undefined;
+    const schedule = backups && duty.schedule(backups);
+    const isSuspended = this.o.isSuspended();
+    if (schedule === undefined || isSuspended) {
+      this.since.delete(duty);
+      this.states[duty.what] = isSuspended ? undefined : {};
       return;
     }
     const nowMs = (this.o.clock ?? Date.now)();
     const { timeZone } = backups!;
     const key = `${schedule} ${timeZone}`;
+    const since = this.since.get(duty);
     // The time may be in the future, if a wrong clock was corrected.
-    if (this.since?.schedule !== key || this.since.ms > nowMs) this.since = { ms: nowMs, schedule: key };
+    if (since?.schedule !== key || since.ms > nowMs) this.since.set(duty, { ms: nowMs, schedule: key });
     const due = lastDue({ schedule, timeZone }, new Date(nowMs));
-    this.report(due, nowMs);
+    this.states[duty.what] = this.stateOf(duty, due, nowMs);
     const [last] = due;
-    if (last && last.getTime() !== this.handled && nowMs - last.getTime() <= CATCH_UP_MS)
-      await this.submit(last, backups!);
+    const isDue = last && last.getTime() !== this.handled.get(duty) && nowMs - last.getTime() <= CATCH_UP_MS;
+    if (isDue && this.o.leads()) await this.submit(duty, last, backups!);
   }
 
-  private async submit(due: Date, backups: BackupsSpec): Promise<void> {
-    const { duty } = this.o;
+  private async submit(duty: Duty, due: Date, backups: BackupsSpec): Promise<void> {
     // One waiting job is enough: otherwise several would follow a long one.
-    if (this.own().some(({ state }) => state === "queued")) return;
+    if (this.jobsOf(duty).some(({ state }) => state === "queued")) return;
     const name = `${duty.prefix}${due.toISOString().replace(/[-:]|\.\d+/g, "")}`;
     if (!this.o.jobs().some((job) => job.idempotencyKey === name)) {
       await this.o.submit({ type: duty.jobType, params: duty.params(name, backups), idempotencyKey: name });
       this.o.log.info({ [duty.what]: name }, `a ${duty.what} is due`);
     }
-    this.handled = due.getTime();
+    this.handled.set(duty, due.getTime());
   }
 
-  private report(due: readonly Date[], nowMs: number): void {
-    const jobs = this.own();
-    const ended = jobs.filter(hasEnded).sort((a, b) => (a.id < b.id ? 1 : -1));
-    this.reportLast(ended);
-    const success = ended.find((job) => job.state === "succeeded" && Date.parse(job.createdAt) <= nowMs);
-    if (jobs.every(hasEnded)) this.reportLate(due, success, nowMs);
-  }
-
-  private own(): Job[] {
-    const { jobType, prefix } = this.o.duty;
+  /** Newest first. */
+  private jobsOf({ jobType, prefix }: Duty): Job[] {
     return this.o
       .jobs()
-      .filter(({ type, idempotencyKey }) => type === jobType && idempotencyKey?.startsWith(prefix));
+      .filter(({ type, idempotencyKey }) => type === jobType && idempotencyKey?.startsWith(prefix))
+      .sort((a, b) => (a.id < b.id ? 1 : -1));
   }
 
-  private reportLast([last, before]: readonly Job[]): void {
-    if (!last || last.id === this.reported) return;
-    this.reported = last.id;
-    const at = { name: last.idempotencyKey!, job: last.id };
-    const { what } = this.o.duty;
-    if (last.state === "failed") this.raise(scheduledFailed(what, { ...at, reason: last.error ?? "" }));
-    // An earlier leader may have raised the alert.
-    if (last.state === "succeeded" && (this.isBad || before?.state === "failed")) {
-      this.o.alerts.raise(scheduledMade(what, at));
-      this.isBad = false;
+  private stateOf(duty: Duty, [last, before]: readonly Date[], nowMs: number): ScheduleState | undefined {
+    const createdMs = (job: Job | undefined): number => (job ? Date.parse(job.createdAt) : 0);
+    const jobs = this.jobsOf(duty).filter((job) => createdMs(job) <= nowMs);
+    const newest = jobs.find(({ state }) => state === "succeeded" || state === "failed");
+    const lastGood = jobs.find(({ state }) => state === "succeeded");
+    const [lastMs, beforeMs] = [last?.getTime() ?? 0, before?.getTime() ?? 0];
+    const isLate =
+      jobs.every(hasEnded) &&
+      nowMs >= lastMs + GRACE_MS &&
+      Math.max(createdMs(lastGood), this.since.get(duty)!.ms) < beforeMs;
+    if (isLate) {
+      const alert = scheduledLate(duty.what, { lastGoodAt: lastGood?.createdAt, sinceMs: nowMs - beforeMs });
+      return { problem: { alert, atMs: lastMs + GRACE_MS } };
     }
-  }
-
-  private reportLate([last, before]: readonly Date[], success: Job | undefined, nowMs: number): void {
-    if (!last || !before || nowMs < last.getTime() + GRACE_MS || this.lateSince === last.getTime()) return;
-    const goodMs = Math.max(success ? Date.parse(success.createdAt) : 0, this.since!.ms);
-    if (goodMs >= before.getTime()) return;
-    this.lateSince = last.getTime();
-    const sinceMs = nowMs - before.getTime();
-    this.raise(scheduledLate(this.o.duty.what, { lastGoodAt: success?.createdAt, sinceMs }));
-  }
-
-  private raise(alert: Alert): void {
-    this.isBad = true;
-    this.o.alerts.raise(alert);
+    if (newest?.state !== "failed") return createdMs(lastGood) >= beforeMs ? { lastGood } : undefined;
+    const failure = { name: newest.idempotencyKey!, job: newest.id, reason: newest.error ?? "" };
+    return { problem: { alert: scheduledFailed(duty.what, failure), atMs: createdMs(newest) } };
   }
 }

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { version } from "../../package.json";
 import type { DaemonClient } from "../api/client";
 import { peerClient } from "../api/peers";
-import type { JobRequest, StagedSecrets } from "../api/wire";
+import type { StagedSecrets } from "../api/wire";
 import type { BackupTarget } from "../backups/target";
 import { canonicalJson } from "../cluster/canonical";
 import type { ClusterSpec, PeerAddress } from "../cluster/spec";
@@ -15,10 +15,9 @@ import type { Log } from "../util/log";
 import type { Redactor } from "../util/redact";
 import { until } from "../util/wait";
 import type { PeriodicTask } from "../util/periodic-task";
-import type { Alert } from "./alerts/alert";
 import { Alerts } from "./alerts/alerts";
 import { Webhook } from "./alerts/webhook";
-import { BACKUPS, BackupSchedule, DRILLS } from "./backup-schedule";
+import { BackupSchedule } from "./backup-schedule";
 import type { DaemonConfig } from "./config";
 import { MinioDrives } from "./disks/minio-drives";
 import { Election } from "./election/election";
@@ -86,6 +85,7 @@ export class Runtime {
   /** Stops listening for renewed certificates. */
   private readonly unfollow: () => void;
   private readonly firewallWatch: FirewallWatch;
+  private readonly backupSchedule: BackupSchedule;
   /** Both exist once this peer is a member. */
   private supervision: Supervision | undefined;
   private alerts: Alerts | undefined;
@@ -139,6 +139,7 @@ export class Runtime {
     this.firewallWatch = this.newFirewallWatch();
     this.watches = [this.signedSince, this.newRevokedCertificates(), this.firewallWatch];
     this.records.onChange(() => this.firewallWatch.wake());
+    this.backupSchedule = this.newBackupSchedule();
     this.duties = this.newDuties();
     this.records.start();
     for (const watch of this.watches) watch.start();
@@ -194,25 +195,25 @@ export class Runtime {
     return this.spec.peers.find(({ name }) => name === this.self)?.instance;
   }
 
+  private newBackupSchedule(): BackupSchedule {
+    const { records, leads } = this;
+    return new BackupSchedule({
+      backups: () => records.cached?.spec?.value.spec.backups,
+      isSuspended: () => !records.cached?.spec || this.stopped !== undefined || this.isPaused(),
+      jobs: () => [...(records.cached?.jobs.values() ?? [])].map(({ value }) => value),
+      submit: (request) => this.jobs.submit(request),
+      leads,
+      log: this.o.log,
+    });
+  }
+
   /** Watches that keep the control plane in order, together with the other peers. */
   private newDuties(): readonly PeriodicTask[] {
     const { self, keys, records, known, leads, daemonOf } = this;
     const { token, log } = this.o;
     const peers = (): readonly PeerAddress[] => this.spec.peers;
-    const scheduled = {
-      backups: () => (this.stopped || this.isPaused() ? undefined : records.cached?.spec?.value.spec.backups),
-      jobs: () => [...(records.cached?.jobs.values() ?? [])].map(({ value }) => value),
-      submit: (request: JobRequest) => this.jobs.submit(request),
-      alerts: { raise: (alert: Alert) => this.alerts?.raise(alert) },
-      leads,
-      log,
-    };
     return [
-      new BackupSchedule({
-        ...scheduled,
-        duty: BACKUPS,
-        next: new BackupSchedule({ ...scheduled, duty: DRILLS }),
-      }),
+      this.backupSchedule,
       new NewestLeads({ self, version, peers, known, daemonOf, log }),
       new RecordKeeper({
         self,
@@ -306,6 +307,7 @@ export class Runtime {
     this.supervision = new Supervision(this.o, {
       ...{ keys, store, records, holds, events, heartbeats, leads, alerts },
       spec: () => this.spec,
+      schedules: this.backupSchedule.states,
       drives: () => {
         const { own } = this.drives;
         // While this peer's MinIO is down, all its drives are offline. There is another alert for that.

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import type { Job, JobRequest } from "../../lib/api/wire";
 import { BackupCatalog } from "../../lib/backups/catalog";
 import type { BackupsSpec } from "../../lib/cluster/spec";
-import type { Alert } from "../../lib/daemon/alerts/alert";
 import { BACKUPS, BackupSchedule, DRILLS, type Duty } from "../../lib/daemon/backup-schedule";
 import type { JobType } from "../../lib/daemon/jobs/type";
 import { createBackup } from "../../lib/daemon/jobs/types/backups/create";
@@ -15,6 +14,7 @@ import { onlyLong } from "../support/long";
 import { PASSWORD, StandaloneMilvus } from "../support/standalone-milvus";
 import { MemoryLog, temporaryDir } from "../unit/daemon/support";
 import { Peers, TestJob } from "../unit/jobs/peers-support";
+import { Rules } from "../unit/supervisor/support";
 
 jest.setTimeout(10 * 60_000);
 
@@ -51,14 +51,13 @@ rarely("scheduled backups", () => {
   let peers: Peers;
   /** Jobs, as etcd stores them. */
   let jobs: Job[];
-  let alerts: Alert[];
   const running: BackupSchedule[] = [];
   beforeEach(async () => {
     // The age of backups depends on the system clock, which is simulated. Timers use the real one.
     jest.useFakeTimers({ now: at(1, 1), doNotFake: NOT_FAKED });
     peers = await Peers.start(dir.path());
     peers.milvusAccess = milvus;
-    [jobs, alerts] = [[], []];
+    jobs = [];
   });
   afterEach(async () => {
     await Promise.all(running.splice(0).map((schedule) => schedule.stop()));
@@ -97,19 +96,19 @@ rarely("scheduled backups", () => {
     );
   }
 
-  function begin(duty: Duty): void {
+  function begin(): BackupSchedule {
     const schedule = new BackupSchedule({
-      duty,
       backups: () => SPEC,
+      isSuspended: () => false,
       leads: () => true,
       jobs: () => jobs,
       submit,
       tickMs: 10,
-      alerts: { raise: (alert) => void alerts.push(alert) },
       log: new MemoryLog().log,
     });
     schedule.start();
     running.push(schedule);
+    return schedule;
   }
 
   /** Sets the time, and runs what is due. */
@@ -133,7 +132,7 @@ rarely("scheduled backups", () => {
 
   test(`${DAYS} days: a backup and a drill each day, the right backups are kept, and a failed drill causes an alert that ends`, async () => {
     const shelf = new BackupCatalog(peers.bucket, new AbortController().signal);
-    [BACKUPS, DRILLS].forEach(begin);
+    const [schedule, rules] = [begin(), new Rules()];
     for (let day = 1; day <= DAYS; day++) {
       expect(await done(day, 2, BACKUPS)).toMatchObject({ state: "succeeded", result: { rows: ROWS } });
       const found = (await shelf.list()).map(({ name }) => name);
@@ -149,11 +148,12 @@ rarely("scheduled backups", () => {
         expect(drill).toMatchObject({ state: "failed", error });
       } else expect(drill).toMatchObject({ state: "succeeded", result: { name: nameOf(day), rows: ROWS } });
       expect(await films.count("films")).toBe(ROWS);
+      await schedule.tick();
+      rules.at(0, { schedules: schedule.states });
     }
     expect(jobs.map(({ type }) => type)).toEqual(
       Array.from({ length: DAYS }, () => [createBackup.name, drillBackup.name]).flat(),
     );
-    await eventually("the alert has ended", 5_000, async () => alerts.length >= 2);
-    expect(alerts.map(({ name }) => name)).toEqual(["DRILL_ALERT", "DRILL_OK_ALERT"]);
+    expect(rules.alerts.map(({ name }) => name)).toEqual(["DRILL_ALERT", "DRILL_OK_ALERT"]);
   });
 });

@@ -14,6 +14,9 @@ const HAS_SPACE: Resolution = [
   (of) => `${of.node}: ${of.disk} has free space again`,
 ];
 
+const isMade = (what: Scheduled) => (of: Record<string, string>) =>
+  of[what] ? `the scheduled ${what} ${of[what]} was made` : `${what}s are no longer scheduled`;
+
 /** How each lasting alert ends. */
 const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
   PEER_DOWN_ALERT: [
@@ -54,6 +57,8 @@ const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
     "after",
     (of) => `MinIO on ${of.node}: drive ${of.disk} has all its data again`,
   ],
+  BACKUP_ALERT: ["BACKUP_OK_ALERT", "after", isMade("backup")],
+  DRILL_ALERT: ["DRILL_OK_ALERT", "after", isMade("drill")],
   COMPONENT_RESTART_LOOP: [
     "COMPONENT_RESTART_LOOP",
     "after",
@@ -61,11 +66,11 @@ const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
   ],
 };
 
-/** The alert that ends a lasting one. */
-export function resolution(alert: Alert, lastedMs: number): Alert {
+/** The alert that ends a lasting one. `details` say what has ended it. */
+export function resolution(alert: Alert, lastedMs: number, details?: Record<string, string>): Alert {
   // A newer release may have persisted an alert that this one doesn't know.
   const [name, duration, summary] = RESOLUTIONS[alert.name] ?? [alert.name, "after", () => "resolved"];
-  const identity = identityOf(alert.fields);
+  const identity = { ...identityOf(alert.fields), ...details };
   return {
     name,
     severity: "info",
@@ -258,15 +263,12 @@ export function recordForged(node: string, name: string, revision: string): Aler
 /** What the leader does by a schedule. */
 export type Scheduled = "backup" | "drill";
 
-const SCHEDULED = {
-  backup: { bad: "BACKUP_ALERT", ok: "BACKUP_OK_ALERT" },
-  drill: { bad: "DRILL_ALERT", ok: "DRILL_OK_ALERT" },
-} as const;
+const SCHEDULED = { backup: "BACKUP_ALERT", drill: "DRILL_ALERT" } as const;
 
 export function scheduledFailed(what: Scheduled, o: { name: string; job: string; reason: string }): Alert {
   const { name, job, reason } = o;
   return {
-    name: SCHEDULED[what].bad,
+    name: SCHEDULED[what],
     severity: "critical",
     fields: { problem: "failed", [what]: name, job, reason },
     summary: `the scheduled ${what} ${name} has failed: ${reason}`,
@@ -277,21 +279,11 @@ export function scheduledFailed(what: Scheduled, o: { name: string; job: string;
 export function scheduledLate(what: Scheduled, o: { lastGoodAt?: string; sinceMs: number }): Alert {
   const { lastGoodAt = "none", sinceMs } = o;
   return {
-    name: SCHEDULED[what].bad,
+    name: SCHEDULED[what],
     severity: "critical",
     fields: { problem: "late", last_good: lastGoodAt, late_for: seconds(sinceMs) },
     summary: `two scheduled ${what}s in a row were not made; last good one: ${lastGoodAt}`,
     sinceMs,
-  };
-}
-
-export function scheduledMade(what: Scheduled, { name, job }: { name: string; job: string }): Alert {
-  return {
-    name: SCHEDULED[what].ok,
-    severity: "info",
-    fields: { [what]: name, job },
-    summary: `the scheduled ${what} ${name} was made`,
-    resolves: SCHEDULED[what].bad,
   };
 }
 

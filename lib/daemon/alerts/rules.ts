@@ -1,11 +1,13 @@
 /** When each lasting alert fires, as pure rules over the snapshot. docs/alerts.md lists them. */
 import { pulsarHost } from "../../cluster/queue";
 import { virtualAddress } from "../../cluster/virtual-ip";
+import type { ScheduleState } from "../backup-schedule";
 import { INCONCLUSIVE_MS, isDown, isServing, OPERATIONS } from "../supervisor/canary";
 import { LIMITS } from "../supervisor/containers/limits";
 import { brokenLinks } from "../supervisor/network/partitions";
 import type { ClusterSnapshot } from "../supervisor/snapshot";
 import { virtualIpStatus } from "../supervisor/virtual-ip/status";
+import type { AlertName } from "./alert";
 import * as alerts from "./catalogue";
 import type { Condition, Conditions } from "./tracker";
 
@@ -17,6 +19,18 @@ const WARM_UP_MS = 10_000;
 
 export function conditionsOf(s: ClusterSnapshot): Conditions {
   return { ...clusterConditions(s), ...localConditions(s), ...containerConditions(s) };
+}
+
+/** Fields for the alert that resolves one. */
+export function resolutionDetails(s: ClusterSnapshot, name: AlertName): Record<string, string> | undefined {
+  const what = name === "BACKUP_ALERT" ? "backup" : name === "DRILL_ALERT" ? "drill" : undefined;
+  const job = what && s.schedules[what]?.lastGood;
+  return job && { [what]: job.idempotencyKey!, job: job.id };
+}
+
+function scheduleConditions(state: ScheduleState | undefined): Condition[] | undefined {
+  const { problem } = state ?? {};
+  return state && clusterWide(problem ? [{ alert: () => problem.alert, level: problem.atMs }] : []);
 }
 
 const clusterWide = (conditions: readonly Condition[]): Condition[] =>
@@ -48,6 +62,8 @@ function clusterConditions(s: ClusterSnapshot): Conditions {
     PAUSED_ALERT: clusterWide(
       paused ? [{ alert: (ms) => alerts.paused(paused.reason, ms), forMs: 3_600_000 }] : [],
     ),
+    BACKUP_ALERT: scheduleConditions(s.schedules.backup),
+    DRILL_ALERT: scheduleConditions(s.schedules.drill),
     PULSAR_DOWN_ALERT: when(s.isPulsarUp, host !== undefined && !s.isPulsarUp, {
       alert: (ms) => alerts.pulsarDown(host!, ms),
       forMs: pulsarForMs,

@@ -64,7 +64,11 @@ export class AlertTracker {
     this.changed();
   }
 
-  update(conditions: Conditions, s: Pick<ClusterSnapshot, "nowMs" | "leads" | "reports">): void {
+  update(
+    conditions: Conditions,
+    s: Pick<ClusterSnapshot, "nowMs" | "leads" | "reports">,
+    detailsOf?: (resolved: AlertName) => Record<string, string> | undefined,
+  ): void {
     const found = new Set<string>();
     for (const condition of Object.values(conditions).flatMap((list) => list ?? [])) {
       const alert = condition.alert(0);
@@ -79,7 +83,8 @@ export class AlertTracker {
       if (found.has(key) || conditions[name] === undefined) continue;
       this.tracked.delete(key);
       if (!fired) continue;
-      if (fired.isOwn || s.leads) this.sink.raise(resolution(fired.alert, s.nowMs - sinceMs));
+      if (fired.isOwn || s.leads)
+        this.sink.raise(resolution(fired.alert, s.nowMs - sinceMs, detailsOf?.(name)));
       this.changed();
     }
   }

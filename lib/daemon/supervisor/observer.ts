@@ -61,6 +61,8 @@ export interface ObserverOptions extends Prober {
   /** Undefined while MinIO doesn't say. */
   readonly drives: () => readonly LostDrive[] | undefined;
   readonly pressure: () => Promise<readonly Resource[]>;
+  /** Kept up to date by their owner. */
+  readonly schedules: ClusterSnapshot["schedules"];
   readonly firewallError: () => string | undefined;
   /** Monotonic. */
   readonly now: () => number;
@@ -168,6 +170,7 @@ export class Observer {
       hung: this.liveness.hung,
       isEtcdLagging: this.etcd.isLagging && hasEtcd(spec, { name: self }),
       canary: this.canary,
+      schedules: this.o.schedules,
       disks: this.o.disks.disks,
       drives: this.drives,
       pressure: this.pressure,

@@ -2,6 +2,7 @@ import type { Resource } from "../../api/wire";
 import type { ClusterSpec } from "../../cluster/spec";
 import type { Disk } from "../../plan/disk";
 import type { LostDrive } from "../../plan/resilience";
+import type { ScheduleStates } from "../backup-schedule";
 import type { OutOfServiceRecord, PauseRecord, Snapshot, StopRecord } from "../store/records";
 import type { CanaryState } from "./canary";
 import type { ContainerStates } from "./containers/watchdog";
@@ -40,6 +41,7 @@ export interface ClusterSnapshot {
   /** The local etcd member is unhealthy, but others respond. */
   readonly isEtcdLagging: boolean;
   readonly canary: CanaryState;
+  readonly schedules: ScheduleStates;
   /** Undefined before the first check, as are the following. */
   readonly disks: readonly Disk[] | undefined;
   /** Local drives that MinIO can't use. */

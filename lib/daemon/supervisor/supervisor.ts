@@ -10,7 +10,7 @@ import { activeCoordinators, MILVUS_SESSIONS, rolesAt } from "../../milvus/sessi
 import { PeriodicTask } from "../../util/periodic-task";
 import { messageOf, within } from "../../util/wait";
 import type { AlertSink } from "../alerts/alert";
-import { conditionsOf } from "../alerts/rules";
+import { conditionsOf, resolutionDetails } from "../alerts/rules";
 import { AlertTracker, firingAlert } from "../alerts/tracker";
 import { actionEvent } from "../api/replies";
 import { Election, type ElectionOptions } from "../election/election";
@@ -114,7 +114,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
     this.supervisePulsar(s);
     this.isolation.tick(s, out);
     this.superviseContainers(s, out);
-    this.tracker.update(conditionsOf(s), s);
+    this.tracker.update(conditionsOf(s), s, (name) => resolutionDetails(s, name));
     this.save();
   }
 

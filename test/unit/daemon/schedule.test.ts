@@ -1,10 +1,9 @@
 import type { Job, JobRequest } from "../../../lib/api/wire";
 import type { BackupsSpec } from "../../../lib/cluster/spec";
-import type { Alert } from "../../../lib/daemon/alerts/alert";
-import { BACKUPS, BackupSchedule, DRILLS, type Duty } from "../../../lib/daemon/backup-schedule";
+import { BackupSchedule } from "../../../lib/daemon/backup-schedule";
 import { createBackup } from "../../../lib/daemon/jobs/types/backups/create";
 import { drillBackup } from "../../../lib/daemon/jobs/types/backups/drill";
-import { soon } from "./jobs-support";
+import { Rules } from "../supervisor/support";
 import { MemoryLog } from "./support";
 
 const HOUR = 3_600_000;
@@ -19,6 +18,7 @@ class World {
   nowMs = Date.parse("2026-01-01T01:00:00Z");
   backups: BackupsSpec | undefined = NIGHTLY;
   jobs: Job[] = [];
+  isPaused = false;
   refuses: Error | undefined;
   /** Submitting a backup takes until this resolves. */
   slowly = Promise.resolve();
@@ -52,46 +52,37 @@ class World {
 }
 
 let world: World;
-const running: BackupSchedule[] = [];
 beforeEach(() => (world = new World()));
-afterEach(() => Promise.all(running.splice(0).map((schedule) => schedule.stop())));
 
 class Leader {
-  readonly alerts: Alert[] = [];
+  readonly rules = new Rules();
+  readonly alerts = this.rules.alerts;
   readonly log = new MemoryLog();
   leads = true;
-  private looks = 0;
+  /** Alerts that another peer's heartbeats announce. */
+  heard: string[] = [];
 
-  readonly schedule: BackupSchedule;
+  private readonly schedule = new BackupSchedule({
+    backups: () => world.backups,
+    isSuspended: () => world.isPaused,
+    leads: () => this.leads,
+    jobs: () => world.jobs,
+    submit: async (request) => {
+      if (request.type === "create-backup") await world.slowly;
+      world.submit(request);
+    },
+    log: this.log.log,
+    clock: () => world.nowMs,
+  });
 
-  constructor(duty: Duty = BACKUPS, next?: Leader, starts = true) {
-    this.schedule = new BackupSchedule({
-      duty,
-      next: next?.schedule,
-      backups: () => {
-        this.looks += 1;
-        return world.backups;
-      },
-      leads: () => this.leads,
-      jobs: () => world.jobs,
-      submit: async (request) => {
-        if (request.type === "create-backup") await world.slowly;
-        world.submit(request);
-      },
-      alerts: { raise: (alert) => void this.alerts.push(alert) },
-      log: this.log.log,
-      tickMs: 1,
-      clock: () => world.nowMs,
-    });
-    if (starts) this.schedule.start();
-    running.push(this.schedule);
-  }
-
-  /** Sets the time, and waits until the schedule has handled it. */
-  async until(iso: string): Promise<void> {
+  /** Sets the time, and runs three ticks of the schedule and the alert rules. `nowMs` is their monotonic clock. */
+  async until(iso: string, nowMs = 0): Promise<void> {
     world.nowMs = Date.parse(iso);
-    const looks = this.looks;
-    await soon("three looks", () => this.looks >= looks + 3);
+    for (let i = 0; i < 3; i++) {
+      await this.schedule.tick();
+      const reports = new Map([["peer-2", { links: [], failed: [], failovers: 0, alerts: this.heard }]]);
+      this.rules.at(nowMs, { schedules: this.schedule.states, leads: this.leads, reports });
+    }
   }
 
   get told(): string[] {
@@ -120,12 +111,10 @@ test("if a backup and a drill are due at the same time, the backup comes first, 
   world.backups = { ...NIGHTLY, drillSchedule: "0 2 * * *" };
   let taken: () => void;
   world.slowly = new Promise((resolve) => (taken = resolve));
-  const drills = new Leader(DRILLS, undefined, false);
-  new Leader(BACKUPS, drills);
-  await drills.until("2026-01-01T01:59:59Z");
-  world.nowMs = Date.parse("2026-01-01T02:00:00Z");
+  const leader = new Leader();
+  await leader.until("2026-01-01T01:59:59Z");
   setTimeout(() => taken(), 50);
-  await soon("both", () => world.jobs.length === 2);
+  await leader.until("2026-01-01T02:00:00Z");
   expect(world.jobs.map(({ type }) => type)).toEqual(["create-backup", "drill-backup"]);
 });
 
@@ -236,8 +225,8 @@ describe("alerts", () => {
   });
 
   test("for drills have names of their own, and drills have their own schedule", async () => {
-    world.backups = { ...NIGHTLY, drillSchedule: "0 5 * * 0" };
-    const leader = new Leader(DRILLS);
+    world.backups = { ...NIGHTLY, schedule: undefined, drillSchedule: "0 5 * * 0" };
+    const leader = new Leader();
     await leader.until("2026-01-03T05:00:00Z");
     expect(world.names).toEqual([]);
     world.ends = "failed";
@@ -253,16 +242,14 @@ describe("alerts", () => {
   });
 
   test("report that backups work again, even if another leader reported the failure", async () => {
-    const first = new Leader();
-    world.ends = "failed";
+    const [first, second] = [new Leader(), new Leader()];
+    [world.ends, second.leads] = ["failed", false];
     await first.until("2026-01-01T02:00:00Z");
-    first.leads = false;
-    world.ends = "succeeded";
-    world.nowMs = Date.parse("2026-01-02T02:00:00Z");
-    const second = new Leader();
+    second.heard = first.rules.tracker.announced;
+    await second.until("2026-01-01T02:00:01Z");
+    [world.ends, second.leads, second.heard] = ["succeeded", true, []];
     await second.until("2026-01-02T02:00:01Z");
-    second.leads = false;
-    expect(second.told).toContain("BACKUP_OK_ALERT scheduled-20260102T020000Z");
+    expect(second.told).toEqual(["BACKUP_OK_ALERT scheduled-20260102T020000Z"]);
   });
 
   test("report that two backups in a row were not made, and each one that is missed after them", async () => {
@@ -281,6 +268,40 @@ describe("alerts", () => {
     ]);
     await leader.until("2026-01-04T02:11:00Z");
     expect(leader.told).toEqual(["BACKUP_ALERT late", "BACKUP_ALERT late"]);
+  });
+
+  test("end a late alert that an earlier daemon raised, but only after a backup", async () => {
+    const [first, second] = [new Leader(), new Leader()];
+    await first.until("2026-01-01T02:00:00Z");
+    await first.until("2026-01-03T02:11:00Z");
+    expect(first.told).toEqual(["BACKUP_ALERT late"]);
+    second.rules.tracker.restore(first.rules.tracker.firing, 0);
+    await second.until("2026-01-03T03:00:00Z");
+    expect(second.told).toEqual([]);
+    await second.until("2026-01-04T02:00:00Z");
+    expect(second.told).toEqual(["BACKUP_OK_ALERT scheduled-20260104T020000Z"]);
+  });
+
+  test("report missed backups although the leader has changed", async () => {
+    const peer = new Leader();
+    peer.leads = false;
+    await peer.until("2026-01-01T01:00:00Z");
+    peer.leads = true;
+    await peer.until("2026-01-02T03:00:00Z");
+    expect(peer.told).toEqual(["BACKUP_ALERT late"]);
+  });
+
+  test("are repeated before Alertmanager ends them, outlast a pause, and end with the schedule", async () => {
+    const leader = new Leader();
+    world.ends = "failed";
+    await leader.until("2026-01-01T02:00:00Z");
+    await leader.until("2026-01-01T14:00:00Z", 12 * HOUR);
+    world.isPaused = true;
+    await leader.until("2026-01-01T15:00:00Z", 13 * HOUR);
+    expect(leader.told).toEqual(["BACKUP_ALERT failed", "BACKUP_ALERT failed"]);
+    [world.isPaused, world.backups] = [false, undefined];
+    await leader.until("2026-01-01T16:00:00Z", 14 * HOUR);
+    expect(leader.alerts.at(-1)!.summary).toBe("backups are no longer scheduled, after 50400s");
   });
 
   test("don't call a backup late that is still running", async () => {

@@ -1,6 +1,6 @@
 import { rolesIn } from "../../../lib/cluster/roles";
-import { alertLine } from "../../../lib/daemon/alerts/alert";
-import { conditionsOf } from "../../../lib/daemon/alerts/rules";
+import { type Alert, alertLine } from "../../../lib/daemon/alerts/alert";
+import { conditionsOf, resolutionDetails } from "../../../lib/daemon/alerts/rules";
 import { AlertTracker } from "../../../lib/daemon/alerts/tracker";
 import type { ClusterSnapshot } from "../../../lib/daemon/supervisor/snapshot";
 import { decide, sentence } from "../../../lib/daemon/supervisor/containers/decide";
@@ -46,6 +46,7 @@ export const QUIET: ClusterSnapshot = {
     proxySessionMs: 0,
     isEtcdLagging: false,
     canary: {},
+    schedules: {},
     disks: undefined,
     drives: undefined,
   },
@@ -56,12 +57,19 @@ export const QUIET: ClusterSnapshot = {
 /** The alert rules of peer-1, with their state machine. */
 export class Rules {
   private readonly lines: string[] = [];
-  readonly tracker = new AlertTracker({ raise: (alert) => void this.lines.push(alertLine(alert)) });
+  /** All that were raised. */
+  readonly alerts: Alert[] = [];
+  readonly tracker = new AlertTracker({
+    raise: (alert) => {
+      this.alerts.push(alert);
+      this.lines.push(alertLine(alert));
+    },
+  });
 
   /** Returns the alerts for a snapshot in which nothing else is known. */
   at(nowMs: number, known: Partial<ClusterSnapshot>): string[] {
     const snapshot = { ...QUIET, ...known, nowMs };
-    this.tracker.update(conditionsOf(snapshot), snapshot);
+    this.tracker.update(conditionsOf(snapshot), snapshot, (name) => resolutionDetails(snapshot, name));
     return this.lines.splice(0);
   }
 }

@@ -164,6 +164,7 @@ export class Daemon {
       disks: { disks: [], measure: async () => [] },
       drives: () => [],
       pressure: async () => vm.pressure,
+      schedules: {},
       firewallError: () => cluster.nftError,
       state: this.file("supervisor"),
       watchdogState: this.file("/run/watchdog"),
