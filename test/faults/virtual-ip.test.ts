@@ -80,6 +80,17 @@ rarely("the firewall of its peer drops it: status says so, and another peer take
   await onPeer(lab, index, `iptables --delete ${rule}`);
 });
 
+rarely("a network delivers nothing to a new address, as in most clouds: the deploy says so", async () => {
+  const dead = address.replace(/\d+$/, "9");
+  const rule = `INPUT --in-interface eth0 --destination ${dead} --jump DROP`;
+  const onAll = (verb: string) =>
+    Promise.all([1, 2, 3].map((n) => onPeer(lab, n, `iptables ${verb} ${rule}`)));
+  await onAll("--append");
+  const output = await apply({ virtualIp: `${dead}/24` }).finally(() => onAll("--delete"));
+  await apply({});
+  expect(output).toContain("Warning: The virtual IP of cluster vectors is unreachable");
+});
+
 test("its peer loses power", async () => {
   await survived({ away: (vm) => lab.kill(vm), back: (vm) => lab.start(vm) });
 });
@@ -165,10 +176,12 @@ async function changed(what: string, variation: Variation): Promise<void> {
   await report(what, clients, watch);
 }
 
-async function apply(variation: Variation): Promise<void> {
+async function apply(variation: Variation): Promise<string> {
   const { deployment } = cluster;
   await deployment.synth({ virtualIp: `${address}/24`, ...variation });
-  expect((await deployment.apply()).output).toContain("Apply complete!");
+  const { output } = await deployment.apply();
+  expect(output).toContain("Apply complete!");
+  return output;
 }
 
 async function report(

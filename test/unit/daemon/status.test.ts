@@ -354,6 +354,19 @@ describe("the status of the cluster", () => {
     });
   });
 
+  test("doesn't take a check of the previous virtual IP for one of the new address", async () => {
+    const state = { ...member, spec: { ...spec, virtualIp: "198.18.0.10/24" } };
+    const healthAfterCheckOf = async (address: string): Promise<string> => {
+      const virtualIp = { address, holds: false, ready: true, reachable: true };
+      const reports = new Map([...QUIET.reports, ["peer-3", { ...QUIET.reports.get("peer-1")!, virtualIp }]]);
+      const snapshot = { ...QUIET, spec: state.spec, reports };
+      const all = { ...view(async (p) => answer(p.name, { service: SERVING })), state, snapshot };
+      return (await clusterStatus(all, false)).health;
+    };
+    expect(await healthAfterCheckOf("198.18.0.10")).toBe("ok");
+    expect(await healthAfterCheckOf("198.18.0.9")).toBe("degraded");
+  });
+
   test("reports a peer that refuses, and one that never answers, within the deadline", async () => {
     const ask = (p: PeerAddress) =>
       p.name === "peer-1"

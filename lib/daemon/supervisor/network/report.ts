@@ -22,6 +22,8 @@ export const report = z.object({
   outOfService: z.string().optional(),
   virtualIp: z
     .object({
+      /** During a change, peers may report on different ones. */
+      address: z.string(),
       holds: z.boolean(),
       /** It could take the address, and clients can read and write through its load balancer. */
       ready: z.boolean(),

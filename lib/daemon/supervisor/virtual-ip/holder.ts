@@ -11,7 +11,7 @@ import type { Campaign } from "../pulsar-lease";
 import type { ClusterSnapshot } from "../snapshot";
 import type { Tasks } from "../tasks";
 import type { HostAddress } from "./host-address";
-import { isUnreachable } from "./status";
+import { addressReports, isUnreachable } from "./status";
 
 /** Long enough for etcd to elect a leader and to accept writes again. */
 const TTL_SECONDS = 10;
@@ -74,6 +74,7 @@ export class Holder {
   get report(): Report["virtualIp"] {
     // A success on the holder itself says nothing about the network.
     return {
+      address: this.o.ip,
       holds: this.holds,
       ready: this.isReady,
       reachable: this.holds && this.reachable ? undefined : this.reachable,
@@ -122,7 +123,7 @@ export class Holder {
   private whyOutranked(s: ClusterSnapshot, isSuspect: boolean): string | undefined {
     const { operations } = s.canary;
     const isFailing = operations !== undefined && OPERATIONS.some((op) => isDown(operations[op], s.nowMs));
-    const hasBetter = [...s.reports].some(([peer, { virtualIp }]) => peer !== s.self && virtualIp?.ready);
+    const hasBetter = addressReports(s).some(([peer, { ready }]) => peer !== s.self && ready);
     if (!this.lasts("outranked", (isSuspect || isFailing) && hasBetter, OUTRANKED_MS)) return undefined;
     return isSuspect
       ? "it is unreachable at this peer"

@@ -1,17 +1,32 @@
 import type { VirtualIpStatus } from "../../../api/wire";
+import { virtualAddress } from "../../../cluster/virtual-ip";
+import type { Report } from "../network/report";
 import type { ClusterSnapshot } from "../snapshot";
 
 /** Time for the other peers' first reports to arrive. */
 const FIRST_REPORTS_MS = 10_000;
 
+type Reports = Pick<ClusterSnapshot, "spec" | "reports">;
+
+/** What each peer reports about the address in this peer's spec. */
+export function addressReports({ spec, reports }: Reports): [string, NonNullable<Report["virtualIp"]>][] {
+  const address = virtualAddress(spec);
+  return [...reports].flatMap(([peer, { virtualIp }]) =>
+    virtualIp && virtualIp.address === address ? [[peer, virtualIp]] : [],
+  );
+}
+
 /** Results of the peers that have checked the address. */
-function checks({ reports }: Pick<ClusterSnapshot, "reports">): Map<string, boolean> {
-  const found = [...reports].map(([peer, { virtualIp }]) => [peer, virtualIp?.reachable] as const);
-  return new Map(found.filter((entry): entry is [string, boolean] => entry[1] !== undefined));
+function checks(s: Reports): Map<string, boolean> {
+  return new Map(
+    addressReports(s).flatMap(([peer, { reachable }]) =>
+      reachable === undefined ? [] : [[peer, reachable]],
+    ),
+  );
 }
 
 /** One peer that can't connect proves nothing: its own link may be broken. */
-export function isUnreachable(s: Pick<ClusterSnapshot, "reports">): boolean {
+export function isUnreachable(s: Reports): boolean {
   const results = [...checks(s).values()];
   return results.length > 0 && !results.includes(true);
 }
@@ -20,7 +35,7 @@ export function isUnreachable(s: Pick<ClusterSnapshot, "reports">): boolean {
 export function virtualIpStatus(s: ClusterSnapshot): VirtualIpStatus | undefined {
   const { virtualIp: address } = s.spec;
   if (address === undefined) return undefined;
-  const peer = [...s.reports].find(([, { virtualIp }]) => virtualIp?.holds)?.[0] ?? s.records?.virtualIp;
+  const peer = addressReports(s).find(([, { holds }]) => holds)?.[0] ?? s.records?.virtualIp;
   const checked = checks(s);
   if (s.stopped) return { address, peer };
   if (isUnreachable(s)) {
