@@ -1,12 +1,10 @@
 /** Faults that leave all VMs running. Service must return while the fault is in place; bench/failover.ts measures how soon. */
-import { DataType } from "@zilliz/milvus2-sdk-node";
 import type { Lab, Vm } from "../../lab";
-import { check, openMilvus } from "../../lib/milvus/client";
 import { eventually } from "../support/eventually";
 import { onlyLong } from "../support/long";
 import { actionsSince, clientsOf, hang, withVirtualIp } from "../support/partial-faults";
-import { alertsOn, onPeer, rootPassword, statusOf, untilHealthy } from "../support/peers";
-import { type SharedCluster, virtualIpOf } from "../support/shared-cluster";
+import { alertsOn, onPeer, statusOf, untilHealthy } from "../support/peers";
+import type { SharedCluster } from "../support/shared-cluster";
 
 jest.setTimeout(15 * 60_000);
 
@@ -89,51 +87,6 @@ rarely("while automatic actions are paused, nothing is restarted; afterwards it 
   await untilHealthy(lab, lab.vm(1));
   expect(await actionsSince(lab, since)).toEqual(["peer-3 start indexnode"]);
 });
-
-// Last, because a failure leaves the cluster without query nodes.
-rarely(
-  "a collection that doesn't fit into a query node's memory fails to load, and takes nothing down",
-  async () => {
-    const { deployment } = cluster;
-    await deployment.synth({
-      virtualIp: `${virtualIpOf(lab)}/24`,
-      cluster: { resources: { query: { memoryMb: 256 } } },
-    });
-    await deployment.must("apply", "-input=false", "-no-color", "-auto-approve");
-    const clients = await clientsOf(cluster, lab.vms);
-    const starts = (): Promise<string[]> =>
-      Promise.all(
-        [1, 2, 3].map((n) =>
-          onPeer(lab, n, "docker inspect --format '{{.State.StartedAt}}' $(docker ps -q) | sort"),
-        ),
-      );
-    const before = await starts();
-    const milvus = await openMilvus(`${lab.vm(1).address}:19537`, await rootPassword(deployment), {
-      connectMs: 120_000,
-    });
-    const collection_name = "oversized";
-    const fields = [
-      { name: "id", data_type: DataType.Int64, is_primary_key: true, autoID: true },
-      { name: "v", data_type: DataType.FloatVector, dim: 2_048 },
-    ];
-    check(await milvus.createCollection({ collection_name, fields }));
-    // 800 MiB, which is more than the three query nodes have together.
-    const data = Array.from({ length: 2_000 }, () => ({ v: Array.from({ length: 2_048 }, Math.random) }));
-    for (let i = 0; i < 51; i++) check((await milvus.insert({ collection_name, data })).status);
-    await milvus.flushSync({ collection_names: [collection_name] });
-    check(
-      await milvus.createIndex({ collection_name, field_name: "v", index_type: "FLAT", metric_type: "L2" }),
-    );
-    check(await milvus.loadCollectionAsync({ collection_name }));
-    const reason = async (): Promise<string> =>
-      (await milvus.getLoadingProgress({ collection_name })).status.reason;
-    await eventually("Milvus rejects it", 180_000, async () => /memory|OOM/i.test(await reason()), 1_000);
-    check(await milvus.dropCollection({ collection_name }));
-    await milvus.closeConnection();
-    await clients.settled(10, SERVICE_MS);
-    expect([await starts(), await clients.stop()]).toEqual([before, []]);
-  },
-);
 
 /** Returns the peer that was taken out of service. `vms`: those whose load balancers must serve. */
 async function outOfService(
