@@ -17,6 +17,8 @@ const MINUTES = Number(process.env.MINUTES ?? 60);
 const AWAY_MS = { least: 5_000, most: 45_000 };
 /** In the lab, where three VMs share two cores, restarting Pulsar alone takes a minute or two. */
 const HEALTHY_MS = 300_000;
+/** From "ok" until every client has made three successful calls in a row. */
+const CLIENTS_MS = 120_000;
 /** After a power cut of Pulsar, strong queries of Milvus 2.3.5 can miss the newest rows for a minute. */
 const LATE_MS = 180_000;
 
@@ -50,7 +52,7 @@ rarely("no row is lost, no deleted row returns, and each VM recovers automatical
   const took: number[] = [];
   while (Date.now() < until) {
     const awayMs = AWAY_MS.least + random.next() * (AWAY_MS.most - AWAY_MS.least);
-    took.push(await befall(lab, random.pick(lab.vms), random.pick(known), awayMs));
+    took.push(await befall(lab, clients, random.pick(lab.vms), random.pick(known), awayMs));
   }
   took.sort((a, b) => a - b);
   const at = (share: number): string =>
@@ -60,11 +62,19 @@ rarely("no row is lost, no deleted row returns, and each VM recovers automatical
   );
   await clients.settled(10, 120_000);
   expect({ lost: await clients.stop(LATE_MS), back: clients.returned }).toEqual({ lost: [], back: [] });
-  console.log(`${clients.acknowledgedIds} rows kept, ${clients.deletedIds} deleted; ${clients.noticed()}`);
+  console.log(`${clients.acknowledgedIds} rows kept, ${clients.deletedIds} deleted`);
 });
 
 /** Returns for how many milliseconds the cluster was unhealthy after the accident was over. */
-async function befall(lab: Lab, vm: Vm, { name, begin, end }: Accident, awayMs: number): Promise<number> {
+async function befall(
+  lab: Lab,
+  clients: Probe,
+  vm: Vm,
+  { name, begin, end }: Accident,
+  awayMs: number,
+): Promise<number> {
+  const began = Date.now();
+  clients.forget();
   await begin(vm);
   if (end) {
     await new Promise((resolve) => setTimeout(resolve, awayMs));
@@ -77,6 +87,12 @@ async function befall(lab: Lab, vm: Vm, { name, begin, end }: Accident, awayMs: 
   };
   await eventually(`healthy after a ${name} of ${vm.name}`, HEALTHY_MS, healthy, STATUS_PAUSE_MS);
   const took = Date.now() - over;
-  console.log(`${name} of ${vm.name}: healthy after ${(took / 1000).toFixed(0)} s`);
+  // Otherwise, the next accident would extend an outage that status has missed.
+  await clients.settled(3, CLIENTS_MS);
+  const seconds = (ms: number): string => `${(ms / 1000).toFixed(0)} s`;
+  console.log(
+    `${name} of ${vm.name}${end ? ` for ${seconds(awayMs)}` : ""}: healthy after ${seconds(took)}, ` +
+      `all clients after ${seconds(Date.now() - over)}; last id ${clients.lastId}; ${clients.noticed()}\n${clients.commonErrors(began)}`,
+  );
   return took;
 }

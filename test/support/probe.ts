@@ -43,6 +43,7 @@ const vector = (id: number): number[] => Array.from({ length: DIM }, (_, i) => M
 export class Probe {
   private readonly acknowledged = new Set<number>();
   private readonly deleted = new Set<number>();
+  private readonly deletable: number[] = [];
   private readonly traces: Trace[] = [];
   private readonly loops: Promise<void>[] = [];
   private stopping = false;
@@ -113,8 +114,24 @@ export class Probe {
     return this.traces.flatMap((t) => t.failures.map((f) => `${t.kind} via ${t.endpoint}: ${f.reason}`));
   }
 
+  /** The most frequent errors since a time, for a log: "12 x read: no answer within N ms". */
+  commonErrors(since: number): string {
+    const counts = new Map<string, number>();
+    for (const { kind, failures } of this.traces)
+      for (const { reason } of failures.filter(({ endedAt }) => endedAt >= since)) {
+        const error = `${kind}: ${reason.replace(/\d+/g, "N").slice(-120)}`;
+        counts.set(error, (counts.get(error) ?? 0) + 1);
+      }
+    const common = [...counts].sort((a, b) => b[1] - a[1]).slice(0, 3);
+    return common.map(([error, count]) => `${count} x ${error}`).join("\n");
+  }
+
   get acknowledgedIds(): number {
     return this.acknowledged.size;
+  }
+
+  get lastId(): number {
+    return this.nextId - 1;
   }
 
   get deletedIds(): number {
@@ -218,12 +235,13 @@ export class Probe {
     const id = this.nextId++;
     await must(client.insert({ collection_name: this.o.collection, data: [{ id, v: vector(id) }] }));
     this.acknowledged.add(id);
+    if (this.o.deletes && id % 2 === 0) this.deletable.push(id);
   }
 
-  /** Deletes the oldest row. Until the answer has come, it is unknown whether the row exists, so it isn't checked. */
+  /** Deletes the oldest even id, so rows of all ages stay. Until the response, it is unknown whether the row exists, so it isn't checked. */
   private async delete(client: MilvusClient): Promise<void> {
-    const [id] = this.acknowledged;
-    if (id === undefined || this.acknowledged.size <= this.deleted.size) return;
+    const id = this.deletable.shift();
+    if (id === undefined) return;
     this.acknowledged.delete(id);
     await must(client.delete({ collection_name: this.o.collection, filter: `id in [${id}]` }));
     this.deleted.add(id);
