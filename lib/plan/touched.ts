@@ -58,7 +58,7 @@ function pairs(from: ClusterSpec, to: ClusterSpec): [PeerSpec, PeerSpec][] {
 
 function difference(old: Definition | undefined, wanted: Definition): string[] {
   if (!old) return [NEW];
-  return [...leaves(old.container, wanted.container), ...leaves(old.reads, wanted.reads)];
+  return [...leaves(old.container, wanted.container), ...leaves(old.reads ?? {}, wanted.reads ?? {})];
 }
 
 /** Each property that differs, at any depth, as "path: before → after". */

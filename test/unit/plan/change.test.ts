@@ -51,6 +51,13 @@ describe("a virtual IP", () => {
     expect(warned(found)).toEqual([]);
   });
 
+  test("that nginx listens on restarts it, and the step says why", () => {
+    const closed: Overrides = { security: { internalPorts: "closed" } };
+    expect(titles(change(closed, { ...closed, ...vip("198.18.0.10/24") }))).toContain(
+      `restart nginx on ${ALL}, one at a time (virtual IP listener: nothing → 0.0.0.0)`,
+    );
+  });
+
   test("has no warning if only its netmask changes", () => {
     expect(warned(change(vip("198.18.0.10/24"), vip("198.18.0.10/16")))).toEqual([]);
   });
