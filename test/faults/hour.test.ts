@@ -17,6 +17,8 @@ const MINUTES = Number(process.env.MINUTES ?? 60);
 const AWAY_MS = { least: 5_000, most: 45_000 };
 /** In the lab, where three VMs share two cores, restarting Pulsar alone takes a minute or two. */
 const HEALTHY_MS = 300_000;
+/** A peer whose links keep breaking stays out of service for up to 8 minutes after they are good (docs/failover.md). */
+const HOLD_MS = 510_000;
 /** From "ok" until every client has made three successful calls in a row. */
 const CLIENTS_MS = 120_000;
 /** After a power cut of Pulsar, strong queries of Milvus 2.3.5 can miss the newest rows for a minute. */
@@ -85,6 +87,11 @@ async function befall(
     const all = await Promise.all(lab.vms.map((each) => statusOf(lab, each)));
     return all.every(({ health }) => health === "ok");
   };
+  const isInService = async (): Promise<boolean> => {
+    const all = await Promise.all(lab.vms.map((each) => statusOf(lab, each).catch(() => undefined)));
+    return all.every((status) => status?.outOfService === undefined);
+  };
+  await eventually(`in service after a ${name} of ${vm.name}`, HOLD_MS, isInService, STATUS_PAUSE_MS);
   await eventually(`healthy after a ${name} of ${vm.name}`, HEALTHY_MS, healthy, STATUS_PAUSE_MS);
   const took = Date.now() - over;
   // Otherwise, the next accident would extend an outage that status has missed.

@@ -14,6 +14,8 @@ const DRIVE = `${DATA}/minio/drive1`;
 /** What `nft flush ruleset` does to our tables. That command would also break the lab's Docker engines. */
 export const DELETE_TABLES =
   "nft list tables | grep milvus_onprem | while read -r table; do nft delete $table; done";
+/** For the watchdog to replace a stopped process: health checks have to fail, and Pulsar's stop grace period is 75 s. */
+const RESTART_MS = 300_000;
 const COMPONENTS = "docker ps --quiet --filter label=com.docker.compose.project=milvus";
 
 /** All kinds of accidents that happen in normal operation. The lab's VMs need their own data disks. */
@@ -56,7 +58,11 @@ export function accidents(lab: Lab, random: Random): readonly Accident[] {
     { name: "killed component", begin: onOneComponent("docker kill ID") },
     {
       name: "hanging component",
-      begin: onOneComponent("kill -STOP $(docker top ID -eo pid | tail -n +2)"),
+      begin: async (vm) => {
+        await onOneComponent("kill -STOP $(docker top ID -eo pid | tail -n +2)")(vm);
+        // Status is still ok at first, so without this the next accident could overlap.
+        await onPeer(lab, vm.index, "while ps -eo stat | grep -q ^T; do sleep 1; done", RESTART_MS);
+      },
     },
   ];
 }
