@@ -14,7 +14,7 @@ const HAS_SPACE: Resolution = [
   (of) => `${of.node}: ${of.disk} has free space again`,
 ];
 
-const isMade = (what: Scheduled) => (of: Record<string, string>) =>
+const scheduledSummary = (what: Scheduled) => (of: Record<string, string>) =>
   of[what] ? `the scheduled ${what} ${of[what]} was made` : `${what}s are no longer scheduled`;
 
 /** How each lasting alert ends. */
@@ -57,8 +57,8 @@ const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
     "after",
     (of) => `MinIO on ${of.node}: drive ${of.disk} has all its data again`,
   ],
-  BACKUP_ALERT: ["BACKUP_OK_ALERT", "after", isMade("backup")],
-  DRILL_ALERT: ["DRILL_OK_ALERT", "after", isMade("drill")],
+  BACKUP_ALERT: ["BACKUP_OK_ALERT", "after", scheduledSummary("backup")],
+  DRILL_ALERT: ["DRILL_OK_ALERT", "after", scheduledSummary("drill")],
   COMPONENT_RESTART_LOOP: [
     "COMPONENT_RESTART_LOOP",
     "after",
@@ -70,16 +70,16 @@ const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
 export function resolution(alert: Alert, lastedMs: number, details?: Record<string, string>): Alert {
   // A newer release may have persisted an alert that this one doesn't know.
   const [name, duration, summary] = RESOLUTIONS[alert.name] ?? [alert.name, "after", () => "resolved"];
-  const identity = { ...identityOf(alert.fields), ...details };
+  const known = { ...identityOf(alert.fields), ...details };
   return {
     name,
     severity: "info",
     fields: {
-      ...identity,
+      ...known,
       ...(name === alert.name && { action: "released" }),
       [duration]: seconds(lastedMs),
     },
-    summary: `${summary(identity)}, after ${seconds(lastedMs)}`,
+    summary: `${summary(known)}, after ${seconds(lastedMs)}`,
     sinceMs: lastedMs,
     resolves: alert.name,
     resolvedSeverity: alert.severity,
