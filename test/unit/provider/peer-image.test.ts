@@ -1,6 +1,8 @@
 /** Images of new peers: VMs over real SSH with a stand-in for Docker, and daemons that speak TLS. */
 import { once } from "node:events";
+import { renameSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
+import { join } from "node:path";
 import { log } from "../../../lib/provider/log";
 import { bringImage } from "../../../lib/provider/resources/peer/image";
 import type { PeerModel } from "../../../lib/provider/resources/peer/schema";
@@ -49,25 +51,38 @@ const bring = (vm: number, change: Partial<PeerModel> = {}): ReturnType<typeof b
 };
 const changes = (): string[][] => vms.map(({ docker }) => docker.changes());
 
+/** Starts both peers at once, and waits until one has succeeded or failed. Either of them can be the first. */
+async function race() {
+  const both = [bring(0), bring(1)];
+  const first = await Promise.race(both.map((peer, vm) => Promise.allSettled([peer]).then(() => vm)));
+  return { first, second: 1 - first, both };
+}
+
 test("one of two new peers pulls the image, and the other one copies it from there", async () => {
-  const one = bring(0);
-  const other = bring(1);
-  const { image, release } = await one;
+  const { first, second, both } = await race();
+  const { image, release } = await both[first]!;
   expect(image.how).toBe("pulled");
-  expect(changes()).toEqual([["pull"], []]);
+  expect(changes()).toEqual(Object.assign([[], []], { [first]: ["pull"] }));
   daemons.peers[0]!.images.here.set(IMAGE, Buffer.from("x"));
   release();
-  expect((await other).image.how).toBe("copied");
-  expect(changes()).toEqual([[], ["load"]]);
-  expect((await bring(1)).image.how).toBe("present");
+  expect((await both[second]!).image.how).toBe("copied");
+  expect(changes()).toEqual(Object.assign([[], []], { [second]: ["load"] }));
+  expect((await bring(second)).image.how).toBe("present");
 });
 
 test("if the first peer fails, the other one pulls the image itself", async () => {
-  vms[0]!.local.program("docker", "exit 1");
-  const one = bring(0);
-  const other = bring(1);
-  await expect(one).rejects.toThrow(`cannot pull image ${IMAGE}`);
-  expect((await other).image.how).toBe("pulled");
+  // Only the first pull on either VM fails.
+  const marker = join(vms[0]!.local.dir, "has-failed");
+  for (const { local } of vms) {
+    renameSync(join(local.dir, "bin/docker"), join(local.dir, "bin/working-docker"));
+    local.program(
+      "docker",
+      `case " $* " in *" pull "*) ! mkdir ${marker} || exit 1 ;; esac; exec working-docker "$@"`,
+    );
+  }
+  const results = await Promise.allSettled([bring(0), bring(1)]);
+  const outcomes = results.map((r) => (r.status === "fulfilled" ? r.value.image.how : String(r.reason)));
+  expect(outcomes.sort()).toEqual([expect.stringContaining(`cannot pull image ${IMAGE}`), "pulled"]);
 });
 
 test("no peer waits if the registry is in its own network, or if no daemon can be reached", async () => {
