@@ -65,7 +65,7 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly registryAuth?: RegistryAuth;
 
   /**
-   * Settings of Milvus by dotted key, e.g. `{ "queryNode.gracefulStopTimeout": 60 }`. Common keys are type-checked, and every key is
+   * Settings of Milvus by dotted key, e.g. `{ "dataCoord.segment.maxSize": 2048 }`. Common keys are type-checked, and every key is
    * checked against the version: see docs/configuration.md.
    * @default - none
    */
@@ -177,7 +177,7 @@ export interface MilvusClusterOptions extends Omit<MilvusClusterProps, "version"
   readonly version: MilvusVersion | string;
 
   /**
-   * Milvus settings, by dotted key (`{ "queryNode.gracefulStopTimeout": 60 }`) or nested as in a user.yaml. Common dotted keys are
+   * Milvus settings, by dotted key (`{ "dataCoord.segment.maxSize": 2048 }`) or nested as in a user.yaml. Common dotted keys are
    * type-checked, and every key is checked against the version: see docs/configuration.md.
    * @default - none
    */

@@ -102,7 +102,7 @@ export const COMMON_KEYS = {
   "queryNode.mmap.growingMmapEnabled": bool("memory-maps growing segments"),
   "queryNode.scheduler.maxReadConcurrentRatio": number("reads at a time for each CPU", undefined, 0.01, 100),
   "queryNode.gracefulStopTimeout": whole(
-    "to hand segments over when stopped; killed after 30 anyway",
+    "to hand over after SIGTERM; use `drainTimeoutSeconds` instead",
     "seconds",
     1,
   ),

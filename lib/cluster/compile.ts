@@ -8,7 +8,13 @@ import { checkQueue } from "./checks/queue";
 import { checkResources } from "./checks/resources";
 import { checkRoles } from "./checks/roles";
 import { checkSecurity } from "./checks/security";
-import { checkConfig, checkMilvusKeys, checkMinioImage, checkSettings } from "./checks/settings";
+import {
+  checkConfig,
+  checkDrainTimeout,
+  checkMilvusKeys,
+  checkMinioImage,
+  checkSettings,
+} from "./checks/settings";
 import { checkStorage } from "./checks/storage";
 import { checkVirtualIp } from "./checks/virtual-ip";
 import { checkMilvus } from "./checks/version";
@@ -54,6 +60,7 @@ export function compileSpec(input: ClusterSpecInput): CompileResult {
     ...errorIf("secretsGeneration", checkGeneration(spec.secrets?.generation ?? 1)),
     ...checkBackups(input, spec),
     ...(family ? checkMilvusKeys(spec, family) : []),
+    ...checkDrainTimeout(spec),
     ...(family ? checkConfig(spec, family) : []),
   ];
   return problems.some((p) => p.severity === "error") ? { problems } : { spec, problems };

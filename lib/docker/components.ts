@@ -40,8 +40,8 @@ export class DockerComponents implements Components {
     return Promise.all(found.map((c) => this.component(c)));
   }
 
-  async restart(service: string): Promise<void> {
-    await (await this.container(service)).restart();
+  async restart(service: string, graceSeconds?: number): Promise<void> {
+    await (await this.container(service)).restart(grace(graceSeconds));
   }
 
   async kill(service: string): Promise<void> {

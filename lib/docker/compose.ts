@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import type Dockerode from "dockerode";
+import { DEFAULT_GRACE_SECONDS, DRAINED_SERVICES } from "../cluster/drain";
 import { DAEMON_CONTAINER } from "../cluster/paths";
 import { FINGERPRINT_LABEL } from "../render";
 import { NotFound } from "../util/errors";
@@ -10,9 +11,9 @@ import { checkOf, containersWith, isHalfMade, labelsOf, SERVICE_LABEL } from "./
 import type { Compose, ContainerState, LogOptions } from "./interface";
 
 const UP_DEADLINE_MS = 180_000;
-/** For the longest grace period, and a start. */
+/** For the longest grace period without a drain, and a start. */
 const RECREATE_DEADLINE_MS = 180_000;
-/** Longer than the longest stop grace period that is rendered: all services stop at the same time. */
+/** Longer than the longest grace period without a drain: all services stop at the same time. */
 const DOWN_DEADLINE_MS = 240_000;
 
 /** `docker compose` runs as a child process. Secrets are in the rendered files, never among the arguments. */
@@ -42,16 +43,18 @@ export class DockerCompose implements Compose {
     return this.run(["up", "-d", "--remove-orphans", "--quiet-pull"], UP_DEADLINE_MS, signal);
   }
 
-  async recreate(services: readonly string[], signal: AbortSignal): Promise<void> {
+  async recreate(services: readonly string[], signal: AbortSignal, drainMs = 0): Promise<void> {
     await this.removeHalfMade();
     const args = ["up", "-d", "--no-deps", "--force-recreate", "--quiet-pull", ...services];
-    return this.run(args, RECREATE_DEADLINE_MS, signal);
+    return this.run(args, RECREATE_DEADLINE_MS + drainMs, signal);
   }
 
-  down(graceSeconds?: number): Promise<void> {
+  async down(graceSeconds?: number): Promise<void> {
     const grace = graceSeconds === undefined ? [] : ["--timeout", String(graceSeconds)];
+    const endDrains = setTimeout(() => void this.killDrained(), DEFAULT_GRACE_SECONDS * 1_000);
     // No data is lost with the volumes: it is in directories of the VM, and the volumes are empty ones that images declare.
-    return this.compose(["down", "--remove-orphans", "--volumes", ...grace], DOWN_DEADLINE_MS);
+    const down = this.compose(["down", "--remove-orphans", "--volumes", ...grace], DOWN_DEADLINE_MS);
+    await down.finally(() => clearTimeout(endDrains));
   }
 
   async logs(service: string, { follow, signal, ...o }: LogOptions): Promise<Readable> {
@@ -74,6 +77,12 @@ export class DockerCompose implements Compose {
 
   private run(args: readonly string[], deadlineMs: number, signal: AbortSignal): Promise<void> {
     return this.compose(["-f", join(this.renderDir, "docker-compose.yml"), ...args], deadlineMs, signal);
+  }
+
+  /** In a teardown, no node is left to take over. Errors are ignored: most mean that the container is gone, and the deadline reports the rest. */
+  private async killDrained(): Promise<void> {
+    const containers = DRAINED_SERVICES.map((name) => this.docker.getContainer(`${this.project}-${name}`));
+    await Promise.allSettled(containers.map((container) => container.kill()));
   }
 
   /** Compose would fail: it would rename such a container and remove the one that has the name at the same time. */

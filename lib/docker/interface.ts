@@ -17,11 +17,11 @@ export interface Compose {
   /** Containers of the project, running or not. */
   containers(): Promise<ContainerState[]>;
   up(signal: AbortSignal): Promise<void>;
-  /** Recreates the containers of these services from the rendered file, and leaves the others alone. */
-  recreate(services: readonly string[], signal: AbortSignal): Promise<void>;
+  /** Recreates the containers of these services from the rendered file, and leaves the others alone. `drainMs` extends the deadline. */
+  recreate(services: readonly string[], signal: AbortSignal, drainMs?: number): Promise<void>;
   /**
    * Stops and removes all containers of the project, even if the rendered files are gone. SIGKILL after so many seconds.
-   * @default - each has its own grace period
+   * @default - each has its own grace period, but no node waits for a long drain
    */
   down(graceSeconds?: number): Promise<void>;
   /** What a service, or the "daemon", has written, line by line. Throws NotFound when it has no container. */
@@ -55,8 +55,8 @@ export interface LogOptions {
 export interface Components {
   /** All that exist, running or not. */
   list(): Promise<Component[]>;
-  /** Stops it, with SIGKILL after its own grace period, and starts it again. */
-  restart(service: string): Promise<void>;
+  /** Stops it, and starts it again. */
+  restart(service: string, graceSeconds?: number): Promise<void>;
   /** Ends it by SIGKILL, and starts it again. */
   kill(service: string): Promise<void>;
   start(service: string): Promise<void>;

@@ -2,7 +2,7 @@ import type { Problem } from "../cluster/spec";
 
 /** Attributes of a formed cluster that can change to any value. */
 const APPLIED =
-  /^(images|config|secretConfig|resources|resourceShares|control|backups|secrets|sessionTtlSeconds|etcdQuotaMb|loadBalancing|virtualIp|ports\.(lb|milvus(Rest|MetricsBase)?|minio(Console|Local)?|pulsar(Http)?)|security\.(firewall|internalPorts|metricsNetworks)|storage\.pools\[\d+\]\.(driveGib|acceptSingleHost)|queue\.pulsarSingleton\.(host|lostHost|failover(\.\w+)?|heapMb|directMemoryMb|retention(Minutes|Mb)))$/;
+  /^(images|config|secretConfig|resources|resourceShares|control|backups|secrets|sessionTtlSeconds|drainTimeoutSeconds|replicaNumber|etcdQuotaMb|loadBalancing|virtualIp|ports\.(lb|milvus(Rest|MetricsBase)?|minio(Console|Local)?|pulsar(Http)?)|security\.(firewall|internalPorts|metricsNetworks)|storage\.pools\[\d+\]\.(driveGib|acceptSingleHost)|queue\.pulsarSingleton\.(host|lostHost|failover(\.\w+)?|heapMb|directMemoryMb|retention(Minutes|Mb)))$/;
 
 export function isApplied(path: string): boolean {
   return APPLIED.test(path);

@@ -1,9 +1,10 @@
 import { sortDeep } from "../cluster/canonical";
+import { drainTimeouts, GRACEFUL_STOP } from "../cluster/drain";
 import type { ProcessSpec } from "../cluster/families";
 import { MILVUS_CA, MILVUS_CERT, MILVUS_DATA, MILVUS_INTERNAL_NAME, MILVUS_KEY } from "../cluster/paths";
 import { ETCD_LOCAL_PORT } from "../cluster/ports";
 import { DEFAULT_REPLICAS, defaultReplicas } from "../cluster/replicas";
-import { rolesOf } from "../cluster/roles";
+import { peersWith, rolesOf } from "../cluster/roles";
 import type { ClusterSecrets } from "../cluster/secrets";
 import type { ClusterSpec, PeerSpec, SecuritySpec } from "../cluster/spec";
 import { isIPv6 } from "../cluster/validators";
@@ -12,6 +13,7 @@ import { type RenderedFile, yamlFile } from "./file";
 import { queueSettings, type Settings, storageSettings } from "./milvus-connections";
 
 export const MILVUS_YAML = "milvus.yaml";
+export const REPLICA_CHECK = "queryCoord.checkNodeInReplicaInterval";
 
 /** Our settings of Milvus, without the user's. */
 export function milvusSettings(spec: ClusterSpec, peer: PeerSpec, secrets: ClusterSecrets): Settings {
@@ -23,9 +25,10 @@ export function milvusSettings(spec: ClusterSpec, peer: PeerSpec, secrets: Clust
     ...familyOf(spec.version).fixed,
     ...FAILOVER,
     ...copies(spec),
+    ...streamingNodes(spec),
     ...security(spec.security, spec),
     "common.session.ttl": spec.sessionTtlSeconds,
-    "queryNode.gracefulStopTimeout": spec.mode === "standalone" ? 1 : HAND_OVER_SECONDS,
+    [GRACEFUL_STOP]: spec.mode === "standalone" ? 1 : drainTimeouts(spec).gracefulStopSeconds,
     "localStorage.path": `${MILVUS_DATA}/data`,
     // Milvus' code has no default for it, and 2.3 reads only this file.
     "log.level": "info",
@@ -71,10 +74,12 @@ function copies(spec: ClusterSpec): Settings {
 }
 
 /**
- * How long a stopping query node may hand over to others. Less than the 30 s after which Docker kills it: searches would still go to a killed
- * node until its session ends. Without this setting, 2.3.5 hands nothing over ("migrate data timed out" at once).
+ * A replica's only streaming node can't stop until the coordinator's next check has assigned another one. The default interval, 60 s, is
+ * longer than the graceful stop.
  */
-const HAND_OVER_SECONDS = 25;
+function streamingNodes(spec: ClusterSpec): Settings {
+  return spec.mode === "cluster" && peersWith(spec, "streaming").length > 0 ? { [REPLICA_CHECK]: 1 } : {};
+}
 
 /** Through the peer's own load balancer, which changes to another member at once when one is dead (see nginx.ts). */
 const METADATA: Settings = {

@@ -1,4 +1,5 @@
 import { dataDir } from "../cluster/disks";
+import { drainTimeouts } from "../cluster/drain";
 import type { ProcessSpec } from "../cluster/families";
 import { ownMember } from "../cluster/own-member";
 import { MILVUS_CA, MILVUS_DATA, MILVUS_TLS_DIR, RENDER_DIR } from "../cluster/paths";
@@ -6,7 +7,7 @@ import { DEFAULT_REPLICAS } from "../cluster/replicas";
 import type { ClusterSpec, RoleName } from "../cluster/spec";
 import { familyOf } from "../cluster/version";
 import { QUEUE_CA, QUEUE_CA_PATH, type Settings, STORAGE_CA } from "./milvus-connections";
-import { MILVUS_YAML } from "./milvus-yaml";
+import { MILVUS_YAML, REPLICA_CHECK } from "./milvus-yaml";
 import type { Service } from "./service";
 
 /**
@@ -22,6 +23,7 @@ const READERS: Readonly<Record<string, readonly RoleName[]>> = {
   streamingNode: ["streaming"],
   proxy: ["proxy", "coord"],
   [DEFAULT_REPLICAS]: ["coord"],
+  [REPLICA_CHECK]: ["coord"],
 };
 
 /** The settings that a process reads, so that it must be recreated when one of them changes. */
@@ -72,7 +74,7 @@ export function milvusService(spec: ClusterSpec, role: ProcessSpec, settings: Se
       test: ["CMD", "curl", "-fsS", `http://127.0.0.1:${metricsPort}/healthz`],
       startPeriod: "90s",
     },
-    stopGraceSeconds: role.stopGraceSeconds,
+    stopGraceSeconds: role.stopGraceSeconds ?? drainTimeouts(spec).stopGraceSeconds,
   };
 }
 

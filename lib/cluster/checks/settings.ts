@@ -1,6 +1,7 @@
 import type * as z from "zod";
 import { checkCommonValue } from "../common-config";
 import { checkConfigKey, checkNesting, holdsSecret, isKnownKey, mayBeNewer } from "../config-keys";
+import { GRACEFUL_STOP } from "../drain";
 import type { Family } from "../families";
 import { fieldOf } from "../schema/field";
 import { images, settings } from "../schema/settings";
@@ -63,6 +64,13 @@ export function checkMilvusKeys(spec: ClusterSpec, family: Family): Problem[] {
     if (milvusKey === undefined || isKnownKey(milvusKey, family)) return [];
     return [error(name, `Milvus ${family.line} has no such setting; leave it out, or use a newer version`)];
   });
+}
+
+export function checkDrainTimeout({ drainTimeoutSeconds, config }: ClusterSpec): Problem[] {
+  if (drainTimeoutSeconds === undefined || config[GRACEFUL_STOP] === undefined) return [];
+  return [
+    error(`config["${GRACEFUL_STOP}"]`, "conflicts with drainTimeoutSeconds, which sets it; remove it"),
+  ];
 }
 
 type Config = Pick<ClusterSpec, "config" | "secretConfig" | "version">;

@@ -66,8 +66,8 @@ export interface ProcessSpec {
   readonly activeStandby: readonly string[];
   /** The port for /healthz and /metrics is `ports.milvusMetricsBase` plus this. */
   readonly metricsIndex: number;
-  /** Seconds between SIGTERM and SIGKILL. */
-  readonly stopGraceSeconds: number;
+  /** Seconds between SIGTERM and SIGKILL. Undefined for a role that is drained: see ../drain.ts. */
+  readonly stopGraceSeconds?: number;
 }
 
 export interface RoleSpec extends ProcessSpec {

@@ -27,8 +27,6 @@ export const COMMON_NODES: readonly RoleSpec[] = [
     listens: [{ section: "queryNode", port: 21123 }],
     activeStandby: [],
     metricsIndex: 2,
-    // A query node hands over its segments before it stops. lib/render/milvus-yaml.ts limits the time for that.
-    stopGraceSeconds: 30,
   },
   {
     role: "data",

@@ -33,8 +33,6 @@ const ROLES: readonly RoleSpec[] = [
     ],
     activeStandby: [],
     metricsIndex: 4,
-    // It hands over its channels and growing data first, like a query node.
-    stopGraceSeconds: 30,
   },
 ];
 

@@ -34,7 +34,7 @@ export const clusterInput = z.strictObject({
   ),
   ...clusterSettings.shape,
   config: optional(config, "none").describe(
-    'Settings of Milvus by dotted key, e.g. `{ "queryNode.gracefulStopTimeout" = "60" }`: see docs/configuration.md.',
+    'Settings of Milvus by dotted key, e.g. `{ "dataCoord.segment.maxSize" = "2048" }`: see docs/configuration.md.',
   ),
   virtualIp,
   backups: optional(backupsInput, "on request, in the cluster's own bucket").describe(

@@ -186,7 +186,7 @@ export const settings = z.strictObject({
   sessionTtlSeconds: whole(3, 300)
     .default(10)
     .describe(
-      "Seconds, from 3 to 300, that the etcd session of a dead Milvus process stays valid. Until it ends, no standby coordinator takes over. If a whole VM dies, the daemons end its sessions earlier.",
+      "Seconds, from 3 to 300, that the etcd session of a dead Milvus process stays valid. Until it ends, no standby coordinator takes over. If a process exits or a VM dies, the daemons end its sessions earlier.",
     ),
   /**
    * The default is from Milvus' compose files (milvus-io/milvus deployments/docker/standalone/docker-compose.yml). With less than 64, even
@@ -207,6 +207,10 @@ export const settings = z.strictObject({
     "2 if a lost VM then leaves one of them, otherwise 1",
   ).describe(
     "Replicas of a collection that a client loads without a number. Each takes its own query node, and as much memory again. With fewer query nodes, there are fewer replicas. From Milvus 2.4 on.",
+  ),
+  /** The maximum is Milvus' own default for a graceful stop. */
+  drainTimeoutSeconds: optional(whole(5, 1800), "120 for the drain, and 25 for the graceful stop").describe(
+    "Seconds, from 5 to 1800, that a query or streaming node may take to hand over its data in a rolling change. Sets the drain before the stop, `queryNode.gracefulStopTimeout`, and the containers' stop grace period. Raise it for large collections.",
   ),
   control: control.prefault({}).describe("How the daemons run the cluster."),
 });

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { version } from "../../../package.json";
 import type { ComponentStatus } from "../../api/wire";
+import { DRAINED_SERVICES, longestDrainMs } from "../../cluster/drain";
 import { peerOf } from "../../cluster/host";
 import type { ClusterSpec } from "../../cluster/spec";
 import { repairedServices } from "../../plan/lost";
@@ -15,18 +16,21 @@ import { images } from "../forming/images";
 import { makeDataDirs } from "../forming/start";
 import { localDrift } from "../status/drift";
 import { localComponent, localStatus, type LocalView } from "../status/local";
-import { MOVE_MS, QUERY_NODE, replaceAndEndSessions, stopAfterHandover } from "./hand-over";
+import { replaceAndEndSessions, stopAfterHandover } from "./hand-over";
 import { nothing, type Nothing, type PeerTask, type TaskContext } from "./task";
 
 /** From the start of a new container until its component answers; none takes longer on a healthy host. */
 const HEALTHY_MS = 240_000;
-/** Includes the time to hand over, stop, create and start. */
-export const RECREATE_MS = HEALTHY_MS + MOVE_MS + 200_000;
+/** Includes the time to drain, stop, create and start. */
+export const recreateMs = (...specs: readonly ClusterSpec[]): number =>
+  HEALTHY_MS + longestDrainMs(...specs) + 200_000;
+/** To drain a peer, and then stop its services one after the other. */
+export const drainPeerMs = (...specs: readonly ClusterSpec[]): number => longestDrainMs(...specs) + 300_000;
 /** To pull an image, to stop containers whose files are gone, and to start them. */
 export const REPAIR_MS = 600_000;
 /** How long the watchdog ignores a stopped service: until the spec without it is in force here, or the VM has rebooted. */
 export const STOPPED_MS = 3_600_000;
-/** For a query node that no other can take over from: it has no data of its own, so it can stop at once. */
+/** For a query or streaming node that no other can take over from: all its data is in the log or the object store. */
 const ALONE_SECONDS = 2;
 
 /** One owner for all of these tasks, so that recreating a service ends the hold that stopping it has set. */
@@ -95,7 +99,7 @@ export const recreateWithin = (healthyMs: number): PeerTask<z.infer<typeof some>
     // Milvus reaches etcd and MinIO through nginx, so nginx needs its new configuration first.
     if (written.includes(NGINX_CONF) && !services.includes("nginx")) await reloadNginx(ctx);
     const changed = force ? services : await outdated(ctx, spec, services);
-    return whileHeld(ctx, services, "a change of the cluster recreates it", async () => {
+    return whileHeld(ctx, spec, services, "a change of the cluster recreates it", async () => {
       const handover = changed.length > 0 ? await replace(ctx, spec, changed) : undefined;
       await Promise.all(services.map((service) => healthy(ctx, spec, service, healthyMs)));
       return { changed, handover };
@@ -109,9 +113,9 @@ async function replace(ctx: TaskContext, spec: ClusterSpec, services: string[]):
   const { adapters, signal } = ctx;
   await ctx.beforeStop(services);
   for (const service of services) await makeDataDirs(adapters, ownServices(ctx, spec)[service]!);
-  return stopAfterHandover(ctx, spec, services, () =>
-    replaceAndEndSessions(ctx, spec, services, () => adapters.docker.compose.recreate(services, signal)),
-  );
+  const recreate = (): Promise<void> =>
+    adapters.docker.compose.recreate(services, signal, longestDrainMs(ctx.spec, spec));
+  return stopAfterHandover(ctx, spec, services, () => replaceAndEndSessions(ctx, spec, services, recreate));
 }
 
 /** Those of some services that a spec has on a peer; none if it has no such peer. */
@@ -127,12 +131,13 @@ function ownServices({ config }: TaskContext, spec: ClusterSpec): Record<string,
 
 /** Keeps the watchdog away from some services while work on them lasts. */
 async function whileHeld<T>(
-  { holds }: TaskContext,
+  { holds, spec: current }: TaskContext,
+  spec: ClusterSpec,
   services: readonly string[],
   why: string,
   work: () => Promise<T>,
 ): Promise<T> {
-  for (const service of services) holds.set(OWNER, service, why, RECREATE_MS);
+  for (const service of services) holds.set(OWNER, service, why, recreateMs(current, spec));
   try {
     return await work();
   } finally {
@@ -206,9 +211,9 @@ export const repairPeer: PeerTask<z.infer<typeof repair>, { services: string[] }
     const services = repairedServices(spec, name, lost);
     if (services.length === 0) return { services };
     await pullImages.run({ spec }, ctx);
-    await whileHeld(ctx, services, "it is restored, because part of it was missing", async () => {
+    await whileHeld(ctx, spec, services, "it is restored, because part of it was missing", async () => {
       for (const service of services) await makeDataDirs(adapters, ownServices(ctx, spec)[service]!);
-      await adapters.docker.compose.recreate(services, signal);
+      await adapters.docker.compose.recreate(services, signal, longestDrainMs(spec));
     });
     return { services };
   },
@@ -229,11 +234,11 @@ export const stopServices: PeerTask<z.infer<typeof stop>, { handover?: string }>
   run: async ({ services, handOver, keep }, ctx) => {
     const { adapters, holds } = ctx;
     const why = keep ? "its VM is about to be rebooted" : "it no longer belongs on this peer";
-    for (const service of services) holds.set(OWNER, service, why, STOPPED_MS);
+    for (const service of services) holds.set(OWNER, service, why, STOPPED_MS + longestDrainMs(ctx.spec));
     await ctx.beforeStop(services);
     const stopAll = async (): Promise<void> => {
       for (const service of services) {
-        const seconds = service === QUERY_NODE && !handOver ? ALONE_SECONDS : undefined;
+        const seconds = DRAINED_SERVICES.includes(service) && !handOver ? ALONE_SECONDS : undefined;
         await adapters.docker.components[keep ? "stop" : "remove"](service, seconds);
       }
     };

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { drainTimeouts } from "../../cluster/drain";
 import { hostPort, ownFirst, peerOf } from "../../cluster/host";
 import { peersWith, roleOf } from "../../cluster/roles";
 import type { ClusterSpec } from "../../cluster/spec";
@@ -12,10 +13,8 @@ import type { TaskContext } from "./task";
  * internal/http/router.go and internal/proxy/management.go (milvus-io/milvus, lines 2.5 and 2.6).
  */
 const API = "/management/querycoord";
-export const QUERY_NODE = "querynode";
+const QUERY_NODE = "querynode";
 const CALL_MS = 10_000;
-/** To load a node's segments elsewhere. What has not moved by then moves while the node stops. */
-export const MOVE_MS = 120_000;
 
 /** Go encodes an empty slice as [] or null, or omits it (Milvus 2.6.22 internal/proxy/management.go). */
 const slice = <T extends z.ZodType>(item: T) =>
@@ -76,7 +75,8 @@ async function handOver(ctx: Context, spec: ClusterSpec): Promise<Handover> {
     await node.call("/transfer/segment", everything);
     await node.call("/transfer/channel", everything);
     const what = `the handover of ${QUERY_NODE} ${node.id}`;
-    await until(() => remaining(node), { what, deadlineMs: MOVE_MS, everyMs: 1_000, signal: ctx.signal });
+    const deadlineMs = drainTimeouts(spec).drainSeconds * 1_000;
+    await until(() => remaining(node), { what, deadlineMs, everyMs: 1_000, signal: ctx.signal });
     return { text: "other query nodes took over first", resume };
   } catch (error) {
     ctx.signal.throwIfAborted();

@@ -2,6 +2,7 @@ import type { ClusterSpec, ClusterSpecInput, RoleName } from "../../../lib/clust
 import { compileSpec } from "../../../lib/cluster/compile";
 import { advisedReplicas, defaultReplicas, mostReplicas } from "../../../lib/cluster/replicas";
 import { familyOf } from "../../../lib/cluster/version";
+import { planChange } from "../../../lib/plan/change";
 import { input, names, peers, pool, spec } from "./fixture";
 
 test.each([
@@ -46,6 +47,11 @@ describe("replicaNumber", () => {
     expect(defaultReplicas(of(1).spec!)).toBe(1);
     expect(defaultReplicas(of(3).spec!)).toBe(3);
     expect(defaultReplicas(of(9).spec!)).toBe(3);
+  });
+
+  test("can be changed on a running cluster, which restarts only the coordinators", () => {
+    const { steps, refusals } = planChange(of(2).spec!, of(1).spec!);
+    expect([refusals, steps.flatMap(({ service }) => service ?? [])]).toEqual([[], ["coord"]]);
   });
 
   test("is refused by versions that have no such setting", () => {

@@ -80,6 +80,7 @@ const everyProp: Required<
   etcdQuotaMb: 2048,
   loadBalancing: "spread",
   replicaNumber: 2,
+  drainTimeoutSeconds: 600,
   backups: {
     schedule: "30 2 * * *",
     timeZone: "Europe/Berlin",

@@ -104,6 +104,13 @@ test.each(["/node/list", "/node/suspend", "/transfer/channel"])(
   },
 );
 
+test("gives up after drainTimeoutSeconds, and says what is left", async () => {
+  const proxies = new Proxies();
+  proxies.left = Array<string>(99).fill('{"sealed_segmentIDs":[449]}');
+  const result = await proxies.stopping({ ...specOf("v2.6.11"), drainTimeoutSeconds: 1 });
+  expect(result).toMatch(/after 1 s: 0 channels and 1 segments are left/);
+});
+
 test("puts a query node that could not be stopped back into service", async () => {
   const proxies = new Proxies();
   const stop = (): Promise<void> => Promise.reject(new Error("Docker does not answer"));

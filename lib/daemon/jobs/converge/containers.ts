@@ -1,3 +1,4 @@
+import { DRAINED_SERVICES } from "../../../cluster/drain";
 import { hasEtcd } from "../../../cluster/etcd";
 import { peerOf } from "../../../cluster/host";
 import type { ClusterSpec, PeerSpec } from "../../../cluster/spec";
@@ -10,8 +11,9 @@ import { keys } from "../../store/keys";
 import {
   pullImages,
   recreate,
-  RECREATE_MS,
+  recreateMs,
   reportComponents,
+  reportMade,
   servicesOn,
   stopServices,
   writeFiles,
@@ -23,7 +25,7 @@ import { testService } from "./gate";
 
 /** For some GB over a slow line. The task itself gives up sooner if nothing moves. */
 const PULL_MS = 3_600_000;
-/** Longer than the longest grace period of a service. */
+/** Longer than the longest grace period of a service that stops without a drain. */
 export const STOP_MS = 180_000;
 
 /**
@@ -95,13 +97,23 @@ export const recreateTogether: ChangeExecutor = {
     const recreated = peers.map(async (peer) => {
       const wanted = servicesOn(to, peer, services);
       const gone = servicesOn(from, peer, services).filter((name) => !wanted.includes(name));
-      if (gone.length > 0) await ctx.tasks.run(peer, stopServices, { services: gone });
+      const stopped = [...gone, ...(await outdatedDrained(ctx, peer, wanted))];
+      if (stopped.length > 0) await ctx.tasks.run(peer, stopServices, { services: stopped });
       if (wanted.length > 0) await bringUpToDate(ctx, peer, wanted);
     });
     await Promise.all(recreated);
     await testService(ctx, `after ${services.join(" and ")}`);
   },
 };
+
+/** With none left to take over, such nodes would wait for their whole drain timeout. So they are stopped first. */
+async function outdatedDrained(ctx: ChangeContext, peer: string, among: string[]): Promise<string[]> {
+  const { from, to: spec } = ctx.params;
+  const services = servicesOn(from, peer, among).filter((service) => DRAINED_SERVICES.includes(service));
+  if (services.length === 0) return [];
+  const { made } = await ctx.tasks.run(peer, reportMade, { spec, services }, { spec });
+  return services.filter((service) => !made.includes(service));
+}
 
 async function bringUpToDate(ctx: ChangeContext, peer: string, services: readonly string[]): Promise<void> {
   const { to: spec, drift = [] } = ctx.params;
@@ -116,14 +128,14 @@ async function bringUpToDate(ctx: ChangeContext, peer: string, services: readonl
 
 /** Has a peer bring containers in line with a spec, and waits until they are healthy. */
 export function recreateOn(
-  { tasks }: Pick<JobContext, "tasks">,
+  { tasks, spec: current }: Pick<JobContext, "tasks" | "spec">,
   spec: ClusterSpec,
   peer: string,
   services: readonly string[],
   force?: boolean,
 ): ReturnType<typeof recreate.run> {
   const params = { spec, services: [...services], force };
-  return tasks.run(peer, recreate, params, { spec, deadlineMs: RECREATE_MS });
+  return tasks.run(peer, recreate, params, { spec, deadlineMs: recreateMs(current, spec) });
 }
 
 /** Stops services on all steady peers, layer by layer, so that each layer can finish its work with those below. */

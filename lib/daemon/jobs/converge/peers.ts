@@ -3,17 +3,13 @@ import { hasFirewall } from "../../../cluster/firewall";
 import { namesOf, peerOf } from "../../../cluster/host";
 import { ETCD_ROOT } from "../../../cluster/paths";
 import type { ClusterSpec } from "../../../cluster/spec";
-import { dismissPeer, stopServices } from "../../tasks/containers";
-import { MOVE_MS } from "../../tasks/hand-over";
+import { dismissPeer, drainPeerMs, stopServices } from "../../tasks/containers";
 import { leaveToNextLeader, attempt } from "../steps";
 import { testNewPeer } from "./backups";
 import { beginChange, steadyPeers, type ChangeContext, type ChangeExecutor } from "./context";
 import { memberOf, refuseOldData } from "./etcd";
 import { ServiceGate } from "./gate";
 import { untilFirewallOn } from "./network";
-
-/** All grace periods of a peer one after the other, after its query node has handed over. */
-const STOP_MS = 300_000 + MOVE_MS;
 
 /** Lets new peers in. First into etcd, because a peer's daemon asks etcd as soon as it knows the cluster. */
 export const admit: ChangeExecutor = {
@@ -40,7 +36,7 @@ export const stop: ChangeExecutor = {
     ctx.safePoint();
     const work = async (): Promise<void> => {
       const params = { services: [...services], handOver: true };
-      const o = { spec: specWith(ctx, name), deadlineMs: STOP_MS };
+      const o = { spec: specWith(ctx, name), deadlineMs: drainPeerMs(ctx.spec, ctx.params.to) };
       const { handover } = await ctx.tasks.run(name, stopServices, params, o);
       if (handover !== undefined) ctx.log(`${name}: querynode: ${handover}`);
     };

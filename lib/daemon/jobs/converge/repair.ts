@@ -1,3 +1,4 @@
+import { longestDrainMs } from "../../../cluster/drain";
 import { namesOf } from "../../../cluster/host";
 import { hasMinio, nearestFirst } from "../../../cluster/pool";
 import { rolesIn } from "../../../cluster/roles";
@@ -22,7 +23,9 @@ export const repair: ChangeExecutor = {
     const { from: spec, drift = [] } = ctx.params;
     const repaired = peers.map(async (peer) => {
       const params = { spec, drift: [] };
-      const { services } = await ctx.tasks.run(peer, repairPeer, params, { deadlineMs: REPAIR_MS });
+      const { services } = await ctx.tasks.run(peer, repairPeer, params, {
+        deadlineMs: REPAIR_MS + longestDrainMs(ctx.spec),
+      });
       if (services.length > 0) ctx.log(`${peer}: ${services.join(", ")} are restored`);
     });
     await Promise.all(repaired);

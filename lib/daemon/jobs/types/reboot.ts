@@ -3,8 +3,7 @@ import { ownMember } from "../../../cluster/own-member";
 import { pulsarHost } from "../../../cluster/queue";
 import type { ClusterSpec } from "../../../cluster/spec";
 import { stopLayers } from "../../../plan/layers";
-import { servicesOn, STOPPED_MS, stopServices } from "../../tasks/containers";
-import { MOVE_MS } from "../../tasks/hand-over";
+import { drainPeerMs, servicesOn, STOPPED_MS, stopServices } from "../../tasks/containers";
 import { rebootVm, reportBoot } from "../../tasks/vm";
 import { checkWithout } from "../converge/check";
 import { refuseUnfinished, type ChangeContext } from "../converge/context";
@@ -13,8 +12,6 @@ import { healDrives, unhealthyOn } from "../converge/repair";
 import { leaveToNextLeader, waitFor } from "../steps";
 import { BadJob, type JobContext, type JobStep, type JobType } from "../type";
 
-/** All grace periods of a peer one after the other, after its query node has handed over. */
-const DRAIN_MS = 300_000 + MOVE_MS;
 /** From the boot of a VM until everything there is healthy. */
 const HEALTHY_MS = 900_000;
 
@@ -66,7 +63,9 @@ const drain = (name: string): JobStep<Params> => ({
     }
     const order = stopLayers(ctx.spec).flatMap((layer) => layer.services);
     const params = { services: servicesOn(ctx.spec, name, order), handOver: true, keep: true };
-    const { handover } = await ctx.tasks.run(name, stopServices, params, { deadlineMs: DRAIN_MS });
+    const { handover } = await ctx.tasks.run(name, stopServices, params, {
+      deadlineMs: drainPeerMs(ctx.spec),
+    });
     if (handover !== undefined) ctx.log(`${name}: querynode: ${handover}`);
   },
 });

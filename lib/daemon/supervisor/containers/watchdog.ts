@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { DEFAULT_GRACE_SECONDS, DRAINED_SERVICES } from "../../../cluster/drain";
 import type { Component, Components } from "../../../docker/interface";
 import { type Log, withoutRepeats } from "../../../util/log";
 import { messageOf, within } from "../../../util/wait";
@@ -13,7 +14,7 @@ import { hold, type Holds } from "./holds";
 import { LIMITS, type Limits } from "./limits";
 
 const LIST_TIMEOUT_MS = 8_000;
-/** Longer than the longest stop grace period in the rendered files. */
+/** Longer than the longest grace period without a drain. */
 const ACTION_TIMEOUT_MS = 240_000;
 
 /** Who has stopped what, and why. Without it, the next daemon would take those containers for stopped by an operator, and never start them. */
@@ -54,6 +55,8 @@ export interface Context extends Pick<Observation, "mode" | "isPaused" | "roles"
   /** A reason to leave a component alone, besides its holds. */
   readonly heldBy: (service: string) => string | undefined;
   readonly onForceRestart?: (service: string) => void;
+  /** For a process that has exited, unless its component is held. Called before `annotate`. */
+  readonly onExit?: (service: string, exitCode: number | undefined) => void;
 }
 
 /** The one owner of this peer's containers: every automatic start, stop and restart goes through it. */
@@ -83,6 +86,8 @@ export class Watchdog {
     const held = new Map([...before.keys()].map((service) => [service, heldBy(service)]));
     // The events come first, so that the list is never older than they are.
     const events = this.docker.take();
+    for (const { action, service, exitCode } of events)
+      if (action === "die" && heldBy(service) === undefined) context.onExit?.(service, exitCode);
     const listed = await within(LIST_TIMEOUT_MS, "Docker", docker.list()).catch((error: unknown) => {
       this.docker.putBack(events);
       throw error;
@@ -116,7 +121,10 @@ export class Watchdog {
   act(service: string, action: Action | "fence", reason: string): Promise<void> {
     const { components, events, log } = this.o;
     events.record(action === "kill" ? "force-restart" : action, service, reason);
-    const work = action === "fence" ? components.signal(service, "SIGKILL") : components[action](service);
+    // A faulty node must not get the time of a planned drain.
+    const grace = DRAINED_SERVICES.includes(service) ? DEFAULT_GRACE_SECONDS : undefined;
+    const work =
+      action === "fence" ? components.signal(service, "SIGKILL") : components[action](service, grace);
     const done = within(ACTION_TIMEOUT_MS, `docker ${action} of ${service}`, work)
       .catch((error: unknown) => log.error({ component: service }, `watchdog: ${messageOf(error)}`))
       .finally(() => this.busy.delete(service));

@@ -197,7 +197,7 @@ services:
         max-file: "3"
     extra_hosts: *hosts
     labels:
-      milvus-onprem.fingerprint: b3ecdb91507a0c93
+      milvus-onprem.fingerprint: 1eaf29094f79b809
   proxy:
     container_name: milvus-proxy
     image: milvusdb/milvus:v2.6.22

@@ -56,6 +56,7 @@ proxy:
   port: 19530
 queryCoord:
   checkChannelInterval: 250
+  checkNodeInReplicaInterval: 1
   checkSegmentInterval: 250
   distPullInterval: 250
 queryNode:
