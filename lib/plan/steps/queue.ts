@@ -88,7 +88,13 @@ export function changeLogStep({ from, to }: Transition): ChangeStep | undefined 
     title: `have Milvus write to its own log, Woodpecker, instead of ${old}`,
     why: [`queue: ${from.queue.kind} → woodpecker`],
     peers: namesOf(to.peers),
-    impact: { reads: "stall", writes: "stall", detail: "Milvus first stores all that is in the old log" },
+    impact: {
+      reads: "stop",
+      writes: "stop",
+      detail:
+        "writes are down until every channel has flushed and switched, 10 s or more; " +
+        "collections with several replicas can't be read until the next step has ended",
+    },
     irreversible: `the use of ${old}: what is written from then on is in the new log alone`,
   });
 }

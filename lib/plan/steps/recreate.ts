@@ -1,10 +1,10 @@
 import { namesOf } from "../../cluster/host";
-import { rolesIn } from "../../cluster/roles";
+import { peersWith, rolesIn } from "../../cluster/roles";
 import { familyOf } from "../../cluster/version";
 import { peerServices } from "../../render";
 import { recreateImpact } from "../impact";
 import { movedPorts } from "../ports";
-import { begunElsewhere, lostPulsarHost, movesPulsar } from "../queue";
+import { begunElsewhere, changesLog, lostPulsarHost, movesPulsar } from "../queue";
 import { stepOf, type ChangeStep, type Impact } from "../step";
 import { peersText } from "../text";
 import { NEW, touched, type Touched } from "../touched";
@@ -15,7 +15,7 @@ import { isFinal, startsStreaming } from "../versions";
 /** One step for each service: first the stores, then Milvus' roles in the order of their line, and nginx last. */
 export function recreateSteps(t: Transition): ChangeStep[] {
   if (movedPorts(t).length > 0) return [];
-  const first = newCoordinatorsStep(t);
+  const first = newCoordinatorsStep(t) ?? afterLogSwitchStep(t);
   const { roles, rollOrder, standalone } = familyOf(t.to.version);
   const processes = rollOrder.map((role) => roles.find((r) => r.role === role)!.name);
   const milvus = t.to.mode === "standalone" ? [standalone.name] : processes;
@@ -90,7 +90,25 @@ function newCoordinatorsStep(t: Transition): ChangeStep | undefined {
   });
 }
 
-/** Services that only the old line has. The step above stops them. */
+/**
+ * After a switch of the log, replicas on other streaming nodes than a channel's own keep asking for the old log (WALNAME_MISMATCH in
+ * 2.6.22). No test of reads passes until all have restarted.
+ */
+function afterLogSwitchStep({ from, to }: Ends): ChangeStep | undefined {
+  if (!changesLog({ from, to })) return undefined;
+  const peers = namesOf(peersWith(to, "streaming"));
+  return stepOf({
+    name: "restart streamingnode",
+    kind: "restartTogether",
+    title: `restart streamingnode on ${peersText(peers, to)}, all at once, so that every replica reads from Woodpecker`,
+    why: [`queue: ${from.queue.kind} → woodpecker`],
+    peers,
+    services: ["streamingnode"],
+    impact: { reads: "stop", writes: "stop", detail: "about 40 s, until the channels are loaded again" },
+  });
+}
+
+/** Services that only the old line has. newCoordinatorsStep stops them. */
 export function formerServices({ from, to }: Ends): string[] {
   if (!startsStreaming(from, to)) return [];
   const names = namesOf(familyOf(to.version).roles);

@@ -36,7 +36,10 @@ export const SECRETS = {
   pulsarToken: "pulsar-token-c4e1",
 };
 
-export function specOf(dataRoot: string, change: { sessionTtlSeconds?: number } = {}): ClusterSpec {
+export function specOf(
+  dataRoot: string,
+  change: { sessionTtlSeconds?: number; version?: string } = {},
+): ClusterSpec {
   const peers = [1, 2, 3].map((i) => ({ name: `peer-${i}`, address: `198.18.0.1${i}` }));
   const { spec, problems } = compileSpec({
     name: "vectors",

@@ -82,8 +82,8 @@ export class Peers {
   }
 
   static async start(dir: string, more: readonly PeerTask[] = [], o: PeersOptions = {}): Promise<Peers> {
-    const { members = 3, newcomers = 0 } = o;
-    const spec = specOf(dir);
+    const { members = 3, newcomers = 0, ...change } = o;
+    const spec = specOf(dir, change);
     const [one] = spec.peers;
     const all = Array.from({ length: members + newcomers }, (_, i): PeerSpec => {
       return { ...one!, name: `peer-${i + 1}`, address: `127.0.0.1${i + 1}` };
@@ -122,6 +122,8 @@ interface PeersOptions {
   readonly members?: number;
   /** Number of peers that are ready to join. @default 0 */
   readonly newcomers?: number;
+  /** Of Milvus. */
+  readonly version?: string;
 }
 
 export class Peer {

@@ -126,6 +126,15 @@ describe("a switch from Pulsar to Milvus' own log", () => {
     expect(legsOf(at("v2.6.27"), at("v2.6.27", log)).legs).toHaveLength(1);
   });
 
+  test("restarts all streaming nodes right after the switch, and shows the downtime", () => {
+    const { steps } = planRoute(at("v2.6.27"), at("v2.6.27", log));
+    const [change, restart, ...rest] = steps.slice(steps.findIndex(({ kind }) => kind === "changeLog"));
+    expect(restart).toMatchObject({ kind: "restartTogether", services: ["streamingnode"] });
+    for (const step of [change, restart])
+      expect(step!.impact).toMatchObject({ reads: "stop", writes: "stop" });
+    expect(rest.map(({ service }) => service)).not.toContain("streamingnode");
+  });
+
   test("begins with a backup, and ends with a stop of Pulsar", () => {
     const shown = titles(planRoute(at("v2.6.27"), at("v2.6.27", log)));
     expect(shown.filter((title) => !/^(check|see that|write|record|test|restart)/.test(title))).toEqual([

@@ -1,6 +1,8 @@
 import { hostPort } from "../../../cluster/host";
 import { roleOf } from "../../../cluster/roles";
 import { MILVUS_SESSIONS, activeCoordinators } from "../../../milvus/sessions";
+import { channelsOnWoodpecker } from "../../../milvus/wal-checkpoints";
+import { fewOf } from "../../../plan/text";
 import { waitFor } from "../steps";
 import { beginChange, type ChangeContext, type ChangeExecutor } from "./context";
 
@@ -13,28 +15,44 @@ const CALL_MS = 60_000;
 /** Milvus first writes everything from the old log to the object store. */
 const SWITCH_MS = 600_000;
 
-/** Has Milvus keep its new writes in Woodpecker. Milvus records the new log in etcd when every channel uses it. */
 export const switchToWoodpecker: ChangeExecutor = {
-  isDone: async (ctx) => (await currentLog(ctx)) === TARGET,
+  isDone: async (ctx) => (await whyNotSwitched(ctx)) === undefined,
   run: async (ctx) => {
     await beginChange(ctx);
     ctx.safePoint();
-    const { status, body } = await ctx.adapters.http.send({
-      method: "POST",
-      url: `${await coordinatorUrl(ctx)}${ROUTE}`,
-      timeoutMs: CALL_MS,
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify({ target_wal_name: TARGET }),
-    });
-    const answer = `Milvus answered ${status}: ${body.trim().slice(0, 300)}`;
-    ctx.log(answer);
-    const missing = async (): Promise<string | undefined> => {
-      const found = await currentLog(ctx);
-      return found === TARGET ? undefined : `it still uses ${found ?? "the old one"} (${answer})`;
-    };
-    await waitFor(ctx, "Milvus' new log", missing, { deadlineMs: SWITCH_MS, everyMs: 1_000 });
+    if ((await currentLog(ctx)) !== TARGET) await requestSwitch(ctx);
+    const o = { deadlineMs: SWITCH_MS, everyMs: 1_000 };
+    await waitFor(ctx, "the switch to Woodpecker", () => whyNotSwitched(ctx), o);
   },
 };
+
+async function requestSwitch(ctx: ChangeContext): Promise<void> {
+  const url = `${await coordinatorUrl(ctx)}${ROUTE}`;
+  const { status, body } = await ctx.adapters.http.send({
+    method: "POST",
+    url,
+    timeoutMs: CALL_MS,
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ target_wal_name: TARGET }),
+  });
+  const response = `${status} ${body.trim().slice(0, 300)}`;
+  if (status !== 200)
+    throw new Error(
+      `Milvus has rejected the switch to Woodpecker (${url}: ${response}); fix that, and apply again`,
+    );
+  ctx.log(`Milvus has accepted the switch: ${response}`);
+}
+
+/** Milvus records the new log as soon as the channels have received the request, before any of them has switched. */
+async function whyNotSwitched(ctx: ChangeContext): Promise<string | undefined> {
+  const log = await currentLog(ctx);
+  if (log !== TARGET) return `Milvus still uses ${log ?? "the old log"}`;
+  const channels = await channelsOnWoodpecker(ctx.adapters.store);
+  if (channels.size === 0) return "etcd has no checkpoint of any channel";
+  const behind = [...channels].flatMap(([name, hasSwitched]) => (hasSwitched ? [] : [name]));
+  if (behind.length === 0) return undefined;
+  return `${behind.length} of ${channels.size} channels still use the old log (${fewOf(behind)}): see the logs of the streaming nodes`;
+}
 
 /** As Milvus has recorded it in etcd, which overrides its configuration file. */
 async function currentLog({ adapters }: ChangeContext): Promise<string | undefined> {
