@@ -85,7 +85,7 @@ class SdkSession implements MilvusSession {
     await must(this.client.createDatabase({ db_name: name, timeout: this.callMs }));
   }
 
-  async createCollection({ name, dimension, vectorFields, ttlSeconds }: Collection): Promise<void> {
+  async createCollection({ name, dimension, vectorFields, shards, ttlSeconds }: Collection): Promise<void> {
     const fields = [
       { name: ID, data_type: DataType.Int64, is_primary_key: true, autoID: false },
       { name: BUCKET, data_type: DataType.Int64 },
@@ -99,7 +99,7 @@ class SdkSession implements MilvusSession {
       this.client.createCollection({
         collection_name: name,
         fields,
-        shards_num: 1,
+        shards_num: shards ?? 1,
         properties: ttlSeconds === undefined ? undefined : { [TTL]: ttlSeconds },
         timeout: this.callMs,
       }),

@@ -5,6 +5,7 @@ import { type ClientConfig, ErrorCode, MilvusClient, type ResStatus } from "@zil
 import protobuf = require("protobufjs");
 import { CA_CERT, MILVUS_INTERNAL_NAME, PEER_CERT, PEER_KEY } from "../cluster/paths";
 import { messageOf } from "../util/wait";
+import { withoutStackTraces } from "./errors";
 
 /** A proxy may accept connections before it is ready. */
 const CONNECT_MS = 5_000;
@@ -61,7 +62,7 @@ const TLS = {
 /** Throws if Milvus reports an error. */
 export function check(status: ResStatus): void {
   if (status.error_code === ErrorCode.SUCCESS) return;
-  throw new Error(status.reason || `error ${status.code ?? status.error_code}`);
+  throw new Error(withoutStackTraces(status.reason ?? "") || `error ${status.code ?? status.error_code}`);
 }
 
 /** Whether Milvus has refused a password. */

@@ -30,6 +30,8 @@ export interface Collection {
   readonly dimension: number;
   /** Two are for hybrid searches. */
   readonly vectorFields: 1 | 2;
+  /** @default 1 */
+  readonly shards?: number;
   /** Seconds after which Milvus removes a row. @default - never */
   readonly ttlSeconds?: number;
 }

@@ -6,7 +6,7 @@ import { clientAddress } from "../../cluster/host";
 import { supervisorFile, VIRTUAL_IP_FILE, WATCHDOG_FILE } from "../../cluster/paths";
 import type { ClusterSpec } from "../../cluster/spec";
 import { listensOnVirtualIp, parseVirtualIp, virtualAddress } from "../../cluster/virtual-ip";
-import { type Login, Probe } from "../../milvus/probe";
+import { type Login, Probe, probeCollection } from "../../milvus/probe";
 import { monotonicMs } from "../../util/clock";
 import type { Log } from "../../util/log";
 import { PeerAddresses } from "../../util/peer-addresses";
@@ -66,7 +66,11 @@ export class Supervision {
       connect: tryConnect,
       block: blockConnections,
       address: (spec) => this.address(spec),
-      probe: new Probe({ milvus: host.milvus, logins: () => this.logins() }),
+      probe: new Probe({
+        milvus: host.milvus,
+        logins: () => this.logins(),
+        collection: () => probeCollection(cluster.spec()),
+      }),
       disks: new DiskMonitor(self, host.files, monotonicMs),
       pressure: readPressure,
       firewallError: () => host.firewall.problem,
