@@ -26,7 +26,7 @@ import type { HostAdapters } from "./host";
 import type { OwnCertificates } from "./identity/certificates";
 import type { Runtime } from "./runtime";
 import type { DaemonState } from "./state";
-import { clusterStatus, supervision, type ClusterView } from "./status/cluster";
+import { clusterStatus, supervisedState, type ClusterView } from "./status/cluster";
 import { clusterDrift, type DriftView, localDrift } from "./status/drift";
 import { loadedAt } from "./status/loaded";
 import { localStatus } from "./status/local";
@@ -86,7 +86,7 @@ export class View implements ClusterActions {
   status(localOnly: boolean): Promise<StatusReply> {
     // A cached status must not contradict what this peer knows without asking.
     const snapshot = this.o.runtime()?.snapshot;
-    const now = [this.o.state(), this.stopped, snapshot && supervision(snapshot)];
+    const now = [this.o.state(), this.stopped, snapshot && supervisedState(snapshot)];
     if (!isDeepStrictEqual(this.reported, now)) {
       this.own.forget();
       this.whole.forget();

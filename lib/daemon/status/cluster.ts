@@ -73,6 +73,12 @@ export async function clusterStatus(view: ClusterView, localOnly: boolean): Prom
   };
 }
 
+/** What a cached status has to agree with. It leaves out the measured packet loss, which changes at every tick. */
+export function supervisedState(s: ClusterSnapshot): unknown {
+  const { brokenLinks: links, ...rest } = supervision(s);
+  return { ...rest, links: links?.map(({ from, to }) => [from, to]) };
+}
+
 /** What the supervisor knows about the cluster as a whole. */
 export function supervision(s: ClusterSnapshot): Supervised {
   const [links, out] = [brokenLinks(s), peerOutOfService(s)];

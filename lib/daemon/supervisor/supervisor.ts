@@ -1,12 +1,12 @@
 import { z } from "zod";
 import { peerOf } from "../../cluster/host";
 import { pulsarFailover, pulsarHost } from "../../cluster/queue";
-import { rolesIn } from "../../cluster/roles";
+import { roleOf, rolesIn } from "../../cluster/roles";
 import type { ClusterSpec } from "../../cluster/spec";
 import { listensOnVirtualIp, virtualAddress } from "../../cluster/virtual-ip";
 import type { Component } from "../../docker/interface";
 import type { Store } from "../../etcd/interface";
-import { activeCoordinators, MILVUS_SESSIONS, rolesAt } from "../../milvus/sessions";
+import { activeCoordinators, MILVUS_SESSIONS, rolesAt, type Sessions } from "../../milvus/sessions";
 import { PeriodicTask } from "../../util/periodic-task";
 import { messageOf, within } from "../../util/wait";
 import type { AlertSink } from "../alerts/alert";
@@ -80,6 +80,8 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
   private virtualIp: { readonly of: string; readonly holder: Holder } | undefined;
   private saved: SupervisorState | undefined;
   private paused: PauseRecord | undefined;
+  /** Milvus' sessions at the watchdog's last pass. */
+  private sessions: Sessions = {};
   private isActiveCoordinator = false;
   private proxySessionMs = -Infinity;
 
@@ -192,8 +194,11 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
         missing: (allHealthy) => missingDependencies(s, allHealthy || hasHung, this.o, out === s.self),
         heldBy: (service) => this.whyLeaveAlone(service),
         // Nothing else ends the sessions of a killed role before they expire.
-        onForceRestart: (service) =>
-          tasks.run(`ending the sessions of ${service}`, 0, () => this.endSessions(s, service)),
+        onForceRestart: (service) => {
+          observer.liveness.forget(service);
+          tasks.run(`ending the sessions of ${service}`, 0, () => this.endSessions(s, service));
+        },
+        onExit: (service, exitCode) => this.afterExit(s, service, exitCode),
       });
     });
   }
@@ -212,6 +217,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
     // Without etcd nobody can have a session, and a restart would not help.
     const sessions = records && (await this.o.store.list(MILVUS_SESSIONS).catch(() => undefined));
     if (sessions) this.isActiveCoordinator = activeCoordinators(sessions, address).length > 0;
+    this.sessions = sessions ?? this.sessions;
     if (sessions && rolesAt(sessions, address).includes("proxy")) this.proxySessionMs = readMs;
     const { hung } = liveness;
     return found.map((component) => ({
@@ -221,12 +227,22 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
     }));
   }
 
-  private async endSessions({ spec, self }: ClusterSnapshot, service: string): Promise<void> {
+  /** Docker may have started the next process already, so only sessions from before the exit are ended. */
+  private afterExit(s: ClusterSnapshot, service: string, exitCode: number | undefined): void {
+    if (!s.mayAct || !s.records || !roleOf(s.spec, service)) return;
+    this.tasks.run(`ending the sessions of ${service}`, 0, async () => {
+      if ((await this.endSessions(s, service, this.sessions)) > 0)
+        this.o.events.record("end-sessions", service, `it has exited with code ${exitCode}`);
+    });
+  }
+
+  private async endSessions(s: ClusterSnapshot, service: string, known?: Sessions): Promise<number> {
     const { store } = this.o;
-    this.observer.liveness.forget(service);
+    const listed = leasesAt(store, peerOf(s.spec, s.self).address, listenPorts(s.spec, service), known);
     // A later response could list the sessions of the new process.
-    const leases = leasesAt(store, peerOf(spec, self).address, listenPorts(spec, service));
-    await endLeases(store, await within(SESSIONS_TIMEOUT_MS, "etcd", leases));
+    const leases = await within(SESSIONS_TIMEOUT_MS, "etcd", listed);
+    await endLeases(store, leases);
+    return leases.length;
   }
 
   private async restartEtcd(reason: string): Promise<void> {

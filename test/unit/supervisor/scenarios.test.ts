@@ -1,4 +1,6 @@
 /** Single faults against whole supervisors. See simulation.test.ts for random ones. */
+import { supervisedState } from "../../../lib/daemon/status/cluster";
+import type { ClusterSnapshot } from "../../../lib/daemon/supervisor/snapshot";
 import { MILVUS_SESSIONS } from "../../../lib/milvus/sessions";
 import { spec } from "../cluster/fixture";
 import { Cluster, KEYS } from "./simulation/cluster";
@@ -177,6 +179,21 @@ describe("a broken link", () => {
     await c.until("it is unblocked", 3_000, () => !vm.rules?.local.length);
   });
 
+  test("the measured loss doesn't invalidate a cached status, but a new broken link does", async () => {
+    await start();
+    const snapshot = (): ClusterSnapshot => c.vm(2).daemon!.supervisor.snapshot!;
+    const healthy = supervisedState(snapshot());
+    const withLoss = (loss: number): unknown => {
+      const report = { ...snapshot().reports.get("peer-2")!, links: [{ to: "peer-3", loss, downMs: 0 }] };
+      return supervisedState({
+        ...snapshot(),
+        reports: new Map([...snapshot().reports, ["peer-2", report]]),
+      });
+    };
+    expect(withLoss(0.4)).not.toEqual(healthy);
+    expect(withLoss(0.4)).toEqual(withLoss(0.45));
+  });
+
   test("2 % packet loss takes nobody out", async () => {
     await start();
     for (const from of c.vms) c.lose(from, c.vm(3), 0.02);
@@ -244,6 +261,27 @@ describe("containers", () => {
     await recovers();
     expect(c.actions(...RESTARTS).filter((action) => !action.endsWith("coord"))).toEqual([]);
     expect(names(/^PRESSURE_ALERT/)).toHaveLength(3);
+  });
+
+  test.each(["coord", "querynode"])("the session of a killed %s ends within a second", async (service) => {
+    await start();
+    c.vm(1).exit(service, 137);
+    c.vm(1).run(service);
+    await c.run(1_000);
+    expect(c.actions("end-sessions")).toEqual([`peer-1 end-sessions ${service}`]);
+    await c.until("clients are served", 4_000, () => c.milvus.servesAt(c.vm(2)));
+    await recovers();
+    expect(c.actions("end-sessions", ...RESTARTS)).toHaveLength(1);
+  });
+
+  test("the session of the next process is kept, even if it registers before the exit is handled", async () => {
+    await start();
+    const key = `${MILVUS_SESSIONS}querynode-999`;
+    c.vm(1).exit("querynode", 137);
+    c.vm(1).run("querynode");
+    c.etcd.put(key, JSON.stringify({ Address: "198.18.0.11:21123" }), c.etcd.grant(10));
+    await c.run(2_000);
+    expect([c.actions("end-sessions").length, c.etcd.kv.has(key)]).toEqual([1, true]);
   });
 
   test("Milvus avoids an etcd member that hangs", async () => {

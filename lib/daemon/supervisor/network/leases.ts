@@ -1,5 +1,5 @@
 import type { Store } from "../../../etcd/interface";
-import { MILVUS_SESSIONS, endpointOf, sessionsAt } from "../../../milvus/sessions";
+import { MILVUS_SESSIONS, endpointOf, type Sessions, sessionsAt } from "../../../milvus/sessions";
 import { OWN_KEYS } from "../../store/keys";
 
 /** Ends the sessions of Milvus' roles at an address, so that others take over at once. Returns how many there were. */
@@ -12,18 +12,19 @@ export async function endSessions(
   return leases.length;
 }
 
-/** Leases of the sessions of Milvus' roles at an address; with `ports`, only of roles that listen on one of them. */
+/** Leases of the sessions of Milvus' roles at an address; with `ports`, only of roles that listen on one of them; with `known`, only of those among them. */
 export async function leasesAt(
   store: Pick<Store, "range">,
   address: string,
   ports?: readonly number[],
+  known?: Sessions,
 ): Promise<string[]> {
   const { entries } = await store.range(MILVUS_SESSIONS);
   const sessions = Object.fromEntries(entries.map(({ key, value }) => [key, value]));
   const there = new Set(sessionsAt(sessions, address));
   const isWanted = (session: string): boolean => ports === undefined || ports.includes(portOf(session));
   const leases = entries.flatMap(({ key, value, lease }) =>
-    lease && there.has(key) && isWanted(value) ? [lease] : [],
+    lease && there.has(key) && isWanted(value) && (known ?? sessions)[key] === value ? [lease] : [],
   );
   return [...new Set(leases)];
 }
