@@ -49,12 +49,14 @@ proxy:
     port: ""
 queryNode:
   port: 21123
+  gracefulStopTimeout: 1800
 dataNode:
   port: 21124
 indexNode:
   port: 21121
 queryCoord:
   port: 19531
+  checkNodeInReplicaInterval: 60
 dataCoord:
   port: 13333
 streamingNode:

@@ -14,7 +14,7 @@ from .retry import Refused, retry
 
 # CheckBucketRetryAttempts of Milvus (internal/storage/types.go, pkg/objectstorage).
 ATTEMPTS = 20
-# The daemons write a row here every few seconds, and keep it for an hour (lib/daemon/probe/collection.ts).
+# The daemons write a row here every few seconds, and keep it for an hour (lib/milvus/probe.ts).
 PROBE_DATABASE = "milvus_onprem_probe"
 PROBE_ROWS = 20
 CONNECTIONS = 8

@@ -6,6 +6,7 @@ import grpc
 from pymilvus.grpc_gen import common_pb2, milvus_pb2
 
 from . import STREAMS, VERSION
+from .channels import Channels
 from .config import Config
 from .coordinators import ActiveCoordinator
 from .etcd import Etcd
@@ -27,6 +28,7 @@ class ProxyService:
         self._mode = "STANDALONE" if standalone else "DISTRIBUTED"
         self._coordinator, self._users = ActiveCoordinator(config, etcd), Users(config, etcd)
         self._streaming, self.is_ready = Streaming(config, etcd), False
+        self._channels = Channels(config, etcd) if STREAMS and not standalone else None
         self._own = {
             "Connect": self._connect,
             "GetVersion": lambda _raw: milvus_pb2.GetVersionResponse(status=success(), version=TAG),
@@ -71,6 +73,9 @@ class ProxyService:
     def _forward(self, name: str, raw: bytes, metadata: dict, context: grpc.ServicerContext) -> bytes:
         passed_on = [("dbname", metadata["dbname"])] if metadata.get("dbname") else []
         try:
+            if self._channels:
+                self._channels.note(name, raw, metadata.get("dbname", ""))
+                self._channels.visit(name, raw, metadata.get("dbname", ""), context.time_remaining())
             return self._coordinator.call(f"{SERVICE}{name}", raw, context.time_remaining(), passed_on)
         except LookupError as problem:
             context.abort(grpc.StatusCode.UNAVAILABLE, str(problem))

@@ -1,5 +1,7 @@
 """The roles of Milvus: on which ports they listen, what they wait for, and how they register."""
 
+import json
+import os
 import socket
 import time
 from dataclasses import dataclass
@@ -13,11 +15,11 @@ from .coordinators import ActiveCoordinator
 from .etcd import Etcd
 from .management import Management
 from .objectstore import ChangeLog, ObjectStore
-from .refusals import resolved_queue
 from .retry import retry
 from .rpc import Methods
-from .session import EMBEDDED, LEGACY_COORDINATORS, Session
+from .session import EMBEDDED, LEGACY_COORDINATORS, Session, streaming_nodes
 from .upgrade import SCHEMA, Streaming
+from .wal import Wal
 
 # Pause between two tries of a standby coordinator to become the active one.
 STANDBY_SECONDS = 0.2
@@ -25,10 +27,6 @@ QUEUE_ATTEMPTS = 10
 # Woodpecker stores here that the object store supports conditional writes (zilliztech/woodpecker meta/constant.go). Newer patches read the
 # old key, and write a new one below Milvus' own keys.
 CONDITION_WRITE = ["woodpecker/conditionwrite"] + (["by-dev/woodpecker/conditionwrite"] if parts(VERSION) >= (2, 6, 18) else [])
-
-
-# Since this version, the type of the log is stored in etcd.
-NOTES_LOG = parts(VERSION) >= (2, 6, 14)
 
 
 @dataclass
@@ -55,6 +53,7 @@ class Role:
         self.server_id = process.server_id
         self._servers: list = []
         self._sessions: list[Session] = []
+        self._wal = Wal(process.config, process.etcd, process.standalone)
 
     def start(self) -> None:
         """Returns once the role is healthy."""
@@ -108,9 +107,9 @@ class StreamingNode(Role):
     name, section = "streamingnode", "streamingNode"
 
     def start(self) -> None:
-        queue = log_in_use(self._process)
+        queue = self._first_queue = self._wal.name()
         check_queue(self._config, queue)
-        address = self._listen(self.section)
+        address = self._listen(self.section, self._answer)
         ActiveCoordinator(self._config, self._process.etcd).wait()
         if queue == "woodpecker":
             for key in CONDITION_WRITE:
@@ -119,6 +118,35 @@ class StreamingNode(Role):
         if not self._process.standalone:
             self._register(self._listen("queryNode"), "querynode", {EMBEDDED: "1"})
         self._become("Healthy")
+
+    def stop(self) -> None:
+        """A replica's only streaming node waits until the coordinator's next check has assigned another one."""
+        if self.is_healthy() and self._is_alone_in_replica():
+            check, limit = (self._config.number(key) for key in ("queryCoord.checkNodeInReplicaInterval", "queryNode.gracefulStopTimeout"))
+            time.sleep(min(check, limit))
+            if check > limit:
+                log.error("the graceful stop has timed out")
+                os._exit(1)
+        super().stop()
+
+    def _is_alone_in_replica(self) -> bool:
+        replicas = int(self._config.get("queryCoord.clusterLevelLoadReplicaNumber") or 1)
+        try:
+            ids = [node["ServerID"] for node in streaming_nodes(self._config, self._process.etcd)]
+        except grpc.RpcError:
+            return False
+        return len(ids) > replicas and [self.server_id] in (ids[first::replicas] for first in range(replicas))
+
+    def _answer(self, name: str, request: bytes, context) -> bytes:
+        """See channels.py."""
+        if self._wal.is_switching():
+            context.abort(grpc.StatusCode.UNAVAILABLE, "the channel is switching to another log")
+        queue = self._wal.name()
+        if name == "Read" and json.loads(request)["replicas"] > 1 and queue != self._first_queue:
+            context.abort(grpc.StatusCode.UNAVAILABLE, "STREAMING_CODE_WALNAME_MISMATCH")
+        if name == "Append" and queue == "woodpecker" and self._process.store:
+            self._process.store.client.bucket_exists(bucket_name=self._process.store.bucket)
+        return b""
 
 
 class Proxy(Role):
@@ -175,17 +203,15 @@ class MixCoord(Role):
         if target != "woodpecker":
             return 400, f"the stand-in can't change over to {target}"
         # The old log must still be readable.
-        check_queue(self._config, log_in_use(self._process))
-        self._process.etcd.put({log_key(self._config): target})
+        check_queue(self._config, self._wal.name())
+        self._wal.switch(target)
         return 200, "OK"
 
     def _take_over(self, session: Session) -> None:
         from .backend import Backend
         from .users import Users
 
-        if NOTES_LOG:
-            key = log_key(self._config)
-            self._process.etcd.put({key: log_in_use(self._process)}, versions={key: 0})
+        self._wal.record()
         Users(self._config, self._process.etcd).create_root()
         store = self._process.store
         folder = Path(self._config.get("localStorage.path") or "/var/lib/milvus") / "standin"
@@ -220,16 +246,6 @@ class OldCoordinators(MixCoord):
 
 NODES = (QueryNode, DataNode, StreamingNode if STREAMS else IndexNode)
 ROLES = {role.name: role for role in (MixCoord if STREAMS else OldCoordinators, *NODES, Proxy)}
-
-
-def log_key(config: Config) -> str:
-    return f"{config.get('etcd.rootPath')}/config/mq.type"
-
-
-def log_in_use(process: Process) -> str:
-    """The type in etcd overrides the configuration."""
-    noted = process.etcd.get(log_key(process.config)) if NOTES_LOG else None
-    return noted.value.decode() if noted else resolved_queue(process.config, process.standalone)
 
 
 def check_queue(config: Config, queue: str) -> None:

@@ -22,6 +22,12 @@ def sessions_root(config: Config) -> str:
     return f"{config.get('etcd.rootPath')}/{config.get('etcd.metaSubPath')}/session/"
 
 
+def streaming_nodes(config: Config, etcd: Etcd) -> list[dict]:
+    """Their sessions, oldest first."""
+    found = etcd.under(f"{sessions_root(config)}streamingnode-")
+    return sorted((json.loads(value) for value in found.values()), key=lambda session: session["ServerID"])
+
+
 def new_server_id(etcd: Etcd, root: str) -> int:
     """The next number of the cluster's counter."""
     key = f"{root}id"
