@@ -54,7 +54,8 @@ rarely("no row is lost, no deleted row returns, and each VM recovers automatical
   const took: number[] = [];
   while (Date.now() < until) {
     const awayMs = AWAY_MS.least + random.next() * (AWAY_MS.most - AWAY_MS.least);
-    took.push(await befall(lab, clients, random.pick(lab.vms), random.pick(known), awayMs));
+    const fault = befall(lab, clients, random.pick(lab.vms), random.pick(known), awayMs);
+    took.push(await fault.catch((error: unknown) => reportAndThrow(centre.lab, error)));
   }
   took.sort((a, b) => a - b);
   const at = (share: number): string =>
@@ -66,6 +67,19 @@ rarely("no row is lost, no deleted row returns, and each VM recovers automatical
   expect({ lost: await clients.stop(LATE_MS), back: clients.returned }).toEqual({ lost: [], back: [] });
   console.log(`${clients.acknowledgedIds} rows kept, ${clients.deletedIds} deleted`);
 });
+
+/** The lab is removed after a failure, so this is the only evidence. */
+async function reportAndThrow(lab: Lab, error: unknown): Promise<never> {
+  const commands =
+    "milvus-onprem status; milvus-onprem events | tail -n 30; docker ps --all; docker logs --tail 40 milvus-onprem";
+  for (const vm of lab.vms) {
+    const output = await lab
+      .exec(vm, `(${commands}) 2>&1`, { timeoutMs: 60_000 })
+      .then(({ stdout }) => stdout, String);
+    console.log(`${vm.name}:\n${output}`);
+  }
+  throw error;
+}
 
 /** Returns for how many milliseconds the cluster was unhealthy after the accident was over. */
 async function befall(
@@ -88,8 +102,8 @@ async function befall(
     return all.every(({ health }) => health === "ok");
   };
   const isInService = async (): Promise<boolean> => {
-    const all = await Promise.all(lab.vms.map((each) => statusOf(lab, each).catch(() => undefined)));
-    return all.every((status) => status?.outOfService === undefined);
+    const all = await Promise.all(lab.vms.map((each) => statusOf(lab, each)));
+    return all.every(({ outOfService }) => outOfService === undefined);
   };
   await eventually(`in service after a ${name} of ${vm.name}`, HOLD_MS, isInService, STATUS_PAUSE_MS);
   await eventually(`healthy after a ${name} of ${vm.name}`, HEALTHY_MS, healthy, STATUS_PAUSE_MS);
