@@ -96,6 +96,13 @@ export class BucketTarget implements BackupTarget {
     }
   }
 
+  /** Copies a file of up to 5 GiB inside the store, with its metadata. */
+  async copy(from: string, to: string, signal: AbortSignal): Promise<void> {
+    const { calls, bucket } = this.at;
+    const ask: Ask = { what: `copy ${from} to ${to}`, action: "s3:PutObject", signal };
+    await calls.ask(ask, (client) => client.copyObject(bucket, this.key(to), `/${bucket}/${this.key(from)}`));
+  }
+
   /** A bucket with versioning hides the file behind a marker. A marker without a version has replaced the file. */
   async remove(path: string, signal: AbortSignal): Promise<Removed> {
     const { calls, bucket: bucketName } = this.at;

@@ -1,5 +1,6 @@
 import { backupFolder } from "../cluster/backups";
 import { hostPort } from "../cluster/host";
+import { ROOT_PATH } from "../cluster/schema/storage";
 import type { ClusterSecrets } from "../cluster/secrets";
 import type { ClusterSpec, S3Storage } from "../cluster/spec";
 import { BucketTarget, type BucketOptions } from "./bucket";
@@ -50,6 +51,25 @@ export function backupTarget(
   const plain =
     target?.kind === "directory" ? new MountedTarget(target) : new BucketTarget({ ...store(), patienceMs });
   return new EncryptedTarget(plain, { encrypts: encryption !== undefined, identity: backupIdentity });
+}
+
+/** Milvus' root path in its object store. Throws if the daemon has no key for it. */
+export function milvusObjects(
+  spec: ClusterSpec,
+  secrets: ClusterSecrets,
+  { caPem, patienceMs }: TargetOptions & { readonly caPem: string },
+): BucketTarget {
+  const { bucket } = spec.storage;
+  return new BucketTarget({
+    ...milvusStore(spec, secrets, caPem),
+    bucket,
+    folder: rootPathOf(spec),
+    patienceMs,
+  });
+}
+
+export function rootPathOf({ storage }: Pick<ClusterSpec, "storage">): string {
+  return storage.kind === "s3" ? storage.rootPath : ROOT_PATH;
 }
 
 /** The object store of Milvus. */
