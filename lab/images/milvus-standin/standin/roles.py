@@ -9,7 +9,7 @@ from pathlib import Path
 
 import grpc
 
-from . import STREAMS, VERSION, log, net, parts
+from . import STREAMS, VERSION, log, net, parts, woodpecker
 from .config import Config
 from .coordinators import ActiveCoordinator
 from .etcd import Etcd
@@ -216,6 +216,7 @@ class MixCoord(Role):
         store = self._process.store
         folder = Path(self._config.get("localStorage.path") or "/var/lib/milvus") / "standin"
         self._backend = Backend(folder, ChangeLog(store) if store else None, session.holds_active)
+        self._backend = woodpecker.attach(self._backend, self._process, log_in_use(self._process))
 
     def _answer(self, name: str, request: bytes, context) -> bytes:
         if self._backend is None or not self.is_healthy():
