@@ -33,6 +33,17 @@ export class RescueClient {
     return progress(await this.post("/rescue/etcd-quorum", request));
   }
 
+  /** Shows what restoring a snapshot would do, and what would be lost. */
+  planRestore({ snapshot, without = [] }: RestoreOptions): Promise<ReformPlan> {
+    const query = new URLSearchParams({ snapshot });
+    if (without.length > 0) query.set("without", without.join(","));
+    return this.get(`/rescue/restore-etcd?${query.toString()}`);
+  }
+
+  async restore(request: RestoreOptions & Pick<ReformRequest, "cluster">): Promise<Progress<ReformResult>> {
+    return progress(await this.post("/rescue/restore-etcd", request));
+  }
+
   private async get<T>(path: string): Promise<T> {
     return JSON.parse(await this.transport.text({ method: "GET", path }, this.deadlineMs)) as T;
   }
@@ -114,16 +125,18 @@ export interface NospaceResult {
 /** What a peer has from which a new etcd could be formed. */
 export interface PeerEvidence {
   peer: string;
-  /** `serving`: its etcd is part of a majority. `alone`: it runs, but has no majority. `down`: it doesn't answer. */
-  etcd: "serving" | "alone" | "down";
+  /** `serving`: its etcd is part of a majority. `alone`: it runs, but has no majority. `down`: it doesn't answer. `none`: not a member. */
+  etcd: "serving" | "alone" | "down" | "none";
   /** Id of its etcd cluster; absent if etcd is down. */
   clusterId?: string;
   /** Last revision in its data; absent if there is no data, or it can't be read. */
   revision?: number;
   /** Why its data can't be read. */
   problem?: string;
-  /** The newest complete snapshot on its disk. */
+  /** The requested snapshot if it is complete on this peer, otherwise the newest complete one. */
   snapshot?: EtcdSnapshotFile;
+  /** An earlier run has replaced etcd's data, but hasn't started Milvus. Daemons before 0.3.0 omit it. */
+  interrupted?: boolean;
 }
 
 export interface EtcdSnapshotFile {
@@ -152,7 +165,12 @@ export interface ReformOptions {
   rejoin?: boolean;
 }
 
-/** GET /rescue/etcd-quorum. */
+export interface RestoreOptions extends Pick<ReformOptions, "without"> {
+  /** Name of a file in `backups/etcd` on any peer. */
+  snapshot: string;
+}
+
+/** GET /rescue/etcd-quorum and /rescue/restore-etcd. */
 export interface ReformPlan {
   cluster: string;
   peers: PeerEvidence[];
@@ -180,4 +198,14 @@ export interface ReformResult {
   file: string;
   /** Directory with the old data, next to `member` in etcd's directory on each peer. */
   putAside: string;
+  /** Absent if Woodpecker's log wasn't checked. */
+  movedLog?: MovedLog;
+}
+
+/** Segments of Woodpecker's log that the new etcd doesn't know. */
+export interface MovedLog {
+  segments: number;
+  bytes: number;
+  /** Where they are now: `<bucket>/<path>`. */
+  folder: string;
 }

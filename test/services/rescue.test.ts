@@ -1,10 +1,9 @@
 /** The rescue of etcd, with three real etcds and their rendered flags. */
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { ReformOptions, ReformResult, Progress } from "../../lib/api/rescue";
-import { SnapshotDir, snapshotName } from "../../lib/backups/etcd-snapshots";
+import type { ReformOptions, ReformResult } from "../../lib/api/rescue";
 import { onlyLong } from "../support/long";
-import { RescueCluster } from "../support/rescue-cluster";
+import { finished, RescueCluster } from "../support/rescue-cluster";
 
 jest.setTimeout(5 * 60_000);
 
@@ -20,28 +19,8 @@ afterEach(() => etcd?.stop());
 const wipe = (...names: string[]) => Promise.all(names.map((name) => etcd.of(name).wipe()));
 const down = (...names: string[]) => Promise.all(names.map((name) => etcd.of(name).down()));
 
-async function finished<R>(told: Promise<Progress<R>>): Promise<{ result: R; said: string[] }> {
-  const said: string[] = [];
-  const work = await told;
-  for (;;) {
-    const next = await work.next();
-    if (next.done) return { result: next.value, said };
-    said.push(next.value);
-  }
-}
-
 const reform = (o: ReformOptions = {}, via = "peer-1"): Promise<{ result: ReformResult; said: string[] }> =>
   finished(etcd.of(via).client.rescue.reform({ cluster: CLUSTER, ...o }));
-
-/** A snapshot on the disk of one peer, like those that jobs make. */
-async function snapshotOn(name: string): Promise<string> {
-  const file = snapshotName("backup", new Date());
-  const store = etcd.store();
-  const content = await store.snapshot(new AbortController().signal);
-  await new SnapshotDir(etcd.of(name).config.identity.dataRoot).write(file, content);
-  store.close();
-  return file;
-}
 
 const { test: rare } = onlyLong("some tests wait for elections again and again");
 
@@ -179,7 +158,7 @@ test("a member that has lost its data is added again while others write, and no 
 
 test("uses the newest complete snapshot if no member has data", async () => {
   await etcd.write("a", "1");
-  await snapshotOn("peer-2");
+  await etcd.snapshotOn("peer-2");
   await etcd.write("lost", "x");
   await wipe(...ALL);
   const plan = await etcd.of("peer-3").client.rescue.plan();
@@ -194,7 +173,7 @@ test("uses a snapshot if that is newer than the data of a member", async () => {
   await etcd.write("a", "1");
   await etcd.of("peer-3").etcd.kill();
   await etcd.write("b", "2");
-  await snapshotOn("peer-3");
+  await etcd.snapshotOn("peer-3");
   await wipe("peer-1", "peer-2");
   const { result } = await reform({}, "peer-3");
   expect(result.source).toMatchObject({ kind: "snapshot", peer: "peer-3" });

@@ -3,6 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { imageOf } from "../../lab/build";
 import { DaemonClient } from "../../lib/api/client";
+import type { Progress } from "../../lib/api/rescue";
+import { SnapshotDir, snapshotName } from "../../lib/backups/etcd-snapshots";
 import { listen } from "../../lib/daemon/api/listen";
 import { internalRoutes } from "../../lib/daemon/api/routes/internal";
 import { rescueRoutes } from "../../lib/daemon/api/routes/rescue";
@@ -22,18 +24,26 @@ import { createCa, issuePeerCert, type CertifiedKey } from "../../lib/pki";
 import { etcdService } from "../../lib/render/etcd";
 import { dataDir } from "../../lib/cluster/disks";
 import { CA_CERT, PEER_CERT, PEER_KEY, REVOKED_CERTS } from "../../lib/cluster/paths";
-import type { ClusterSpec } from "../../lib/cluster/spec";
-import { identityOf, MemoryLog, specOf } from "../unit/daemon/support";
+import { etcdPeers, hasEtcd } from "../../lib/cluster/etcd";
+import type { ClusterSecrets } from "../../lib/cluster/secrets";
+import type { ClusterSpec, S3Storage } from "../../lib/cluster/spec";
+import { identityOf, MemoryLog, SECRETS, specOf } from "../unit/daemon/support";
 import { ETCD, takeEtcdFromItsImage } from "./etcd-cluster";
 import { EtcdProcess } from "./etcd-process";
 import { eventually } from "./eventually";
 import { freePorts } from "./free-port";
 
-const NAMES = ["peer-1", "peer-2", "peer-3"];
 /** Small enough to be filled quickly. */
 const QUOTA_BYTES = 16 << 20;
 
-/** Three peers on loopback addresses: daemons with only the rescue, and real etcds with their rendered flags. */
+interface Options {
+  /** @default 3 */
+  readonly peers?: number;
+  /** Makes it a cluster with Woodpecker, and with this external object store. */
+  readonly woodpecker?: { readonly storage: S3Storage; readonly keys: () => ClusterSecrets["external"] };
+}
+
+/** Peers on loopback addresses: daemons with only the rescue, and real etcds with their rendered flags. */
 export class RescueCluster {
   readonly log = new MemoryLog();
   readonly peers: RescuePeer[] = [];
@@ -42,24 +52,31 @@ export class RescueCluster {
     readonly dir: string,
     readonly ca: CertifiedKey,
     readonly spec: ClusterSpec,
+    readonly options: Options,
   ) {}
 
-  static async start(): Promise<RescueCluster> {
+  static async start(options: Options = {}): Promise<RescueCluster> {
     const dir = await mkdtemp(join(tmpdir(), "milvus-onprem-rescue-"));
     await takeEtcdFromItsImage(dir);
     const [daemon, etcdClient, etcdPeer] = (await freePorts(3)) as [number, number, number];
     const base = specOf(dir);
-    const spec = {
+    const { peers = 3, woodpecker } = options;
+    const spec: ClusterSpec = {
       ...base,
-      peers: base.peers.map((p, i) => ({ ...p, address: `127.0.0.1${i + 1}` })),
+      ...(woodpecker && { queue: { kind: "woodpecker" }, storage: woodpecker.storage }),
+      peers: Array.from({ length: peers }, (_, i) => ({
+        ...base.peers[0]!,
+        name: `peer-${i + 1}`,
+        address: `127.0.0.1${i + 1}`,
+      })),
       ports: { ...base.ports, daemon, etcdClient, etcdPeer },
       images: { ...base.images, etcd: imageOf(ETCD) },
     };
-    const cluster = new RescueCluster(dir, await createCa("test"), spec);
+    const cluster = new RescueCluster(dir, await createCa("test"), spec, options);
     const run = oneAtATime(new DockerAdapter());
-    for (const name of NAMES) cluster.peers.push(await RescuePeer.prepare(cluster, name, run));
+    for (const { name } of spec.peers) cluster.peers.push(await RescuePeer.prepare(cluster, name, run));
     await Promise.all(cluster.peers.map((peer) => peer.up()));
-    await cluster.serves(NAMES);
+    await cluster.serves(etcdPeers(spec).map(({ name }) => name));
     return cluster;
   }
 
@@ -70,7 +87,7 @@ export class RescueCluster {
   /** Client of etcd through these members. */
   store(...names: string[]): EtcdAdapter {
     const { certPem, keyPem } = this.of("peer-1").papers;
-    const members = this.spec.peers.filter((p) => names.length === 0 || names.includes(p.name));
+    const members = etcdPeers(this.spec).filter((p) => names.length === 0 || names.includes(p.name));
     return new EtcdAdapter({
       members: members.map((p) => ({
         name: p.name,
@@ -93,6 +110,16 @@ export class RescueCluster {
     await store.commit([{ key: `/test/${key}`, value }]).finally(() => store.close());
   }
 
+  /** Writes a snapshot to the disk of one peer, like those that jobs make. Returns its name. */
+  async snapshotOn(name: string, job = "backup"): Promise<string> {
+    const file = snapshotName(job, new Date());
+    const store = this.store();
+    const content = await store.snapshot(new AbortController().signal);
+    await new SnapshotDir(this.of(name).config.identity.dataRoot).write(file, content);
+    store.close();
+    return file;
+  }
+
   /** Waits until each of them answers with a majority. */
   async serves(names: readonly string[]): Promise<void> {
     await eventually(`${names.join(", ")} serve`, 60_000, async () => {
@@ -109,8 +136,9 @@ export class RescueCluster {
 
 export class RescuePeer {
   private readonly token: TokenInForce;
-  private readonly holds = new Holds();
+  readonly holds = new Holds();
   private readonly spec: ClusterSpec;
+  private store: EtcdAdapter | undefined;
   private close: (() => Promise<void>) | undefined;
 
   private constructor(
@@ -184,7 +212,7 @@ export class RescuePeer {
       records: () => ({}),
     });
     const { address, daemonPort } = config.identity;
-    await this.etcd.start("etcd");
+    if (hasEtcd(this.spec, this)) await this.etcd.start("etcd");
     this.close ??= await listen({
       routes: [...internal, ...rescueRoutes(desk)],
       leadership: { leads: () => false, address: async () => undefined },
@@ -202,7 +230,8 @@ export class RescuePeer {
   async down(): Promise<void> {
     await this.etcd.kill();
     await this.close?.();
-    this.close = undefined;
+    this.store?.close();
+    this.close = this.store = undefined;
   }
 
   /** Kills its etcd, and deletes all its data. */
@@ -218,14 +247,29 @@ export class RescuePeer {
   taskContext(signal: AbortSignal): TaskContext {
     const { config, spec, holds, token } = this;
     const nobody = (): never => {
-      throw new Error("a rescue needs no secrets, and removes no peer");
+      throw new Error("a rescue changes no secrets, and removes no peer");
     };
     // A rescue doesn't use other adapters.
-    const adapters = { docker: { run: this.run, components: this.etcd } } as unknown as Adapters;
+    const store = (this.store ??= this.cluster.store());
+    const adapters = { docker: { run: this.run, components: this.etcd }, store } as unknown as Adapters;
     const certificates = undefined as unknown as TaskContext["certificates"];
-    const asked = { secrets: nobody, stage: nobody, forget: nobody, beforeStop: nobody, leave: nobody };
+    const secrets: TaskContext["secrets"] = async () => ({
+      cluster: { ...SECRETS, external: this.cluster.options.woodpecker?.keys() },
+    });
+    const asked = { secrets, stage: nobody, forget: nobody, beforeStop: nobody, leave: nobody };
     const own = { token, certificates, ...asked };
     return { config, spec, adapters, holds, ...own, signal };
+  }
+}
+
+/** The result of a rescue, and its lines of progress. */
+export async function finished<R>(told: Promise<Progress<R>>): Promise<{ result: R; said: string[] }> {
+  const said: string[] = [];
+  const work = await told;
+  for (;;) {
+    const next = await work.next();
+    if (next.done) return { result: next.value, said };
+    said.push(next.value);
   }
 }
 

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import type { Command } from "commander";
 import type {
   NospaceReport,
@@ -27,11 +28,20 @@ export function addRescue(program: Command): void {
     .command("etcd-quorum")
     .description("form etcd again from what is left, after most of its members are lost for good")
     .option("--from <peer-or-snapshot>", "what to form it from; default: the newest data")
-    .option("--without <peers>", "peers that don't answer and are switched off or gone, e.g. a,b", names)
+    .option("--without <peers>", WITHOUT, names)
     .option("--rejoin", "take back peers that are not part of the majority")
     .option("--yes", "do not ask for the cluster's name first");
   clusterCommand<QuorumOptions>(quorum, reform);
+  const restoreEtcd = rescue
+    .command("restore-etcd")
+    .description("replace etcd's data with a snapshot, with or without quorum; the old data is kept")
+    .argument("<snapshot>", "name of a file in backups/etcd on any peer")
+    .option("--without <peers>", WITHOUT, names)
+    .option("--yes", "do not ask for the cluster's name first");
+  clusterCommand<QuorumOptions>(restoreEtcd, restore);
 }
+
+const WITHOUT = "peers that are unreachable and switched off or gone, e.g. a,b";
 
 interface NospaceOptions {
   readonly force?: boolean;
@@ -86,13 +96,26 @@ interface QuorumOptions {
 async function reform({ cluster, o }: Asked<QuorumOptions>): Promise<number> {
   const options = { from: o.from, rejoin: o.rejoin, without: o.without && [...o.without] };
   const plan = await cluster.ask((client) => client.rescue.plan(options));
-  note(planText(plan));
-  if (plan.refusal !== undefined) throw new Error(plan.refusal);
-  if (!o.yes) await confirmByName(plan.cluster, question(plan), "--yes");
+  await confirm(plan, o);
   const request = { cluster: plan.cluster, ...options };
   const result = await follow(await cluster.ask((client) => client.rescue.reform(request)));
   print(o.output, result, reformedText);
   return EXIT.ok;
+}
+
+async function restore({ cluster, o }: Asked<QuorumOptions>, file = ""): Promise<number> {
+  const options = { snapshot: basename(file), without: o.without && [...o.without] };
+  const plan = await cluster.ask((client) => client.rescue.planRestore(options));
+  await confirm(plan, o);
+  const request = { cluster: plan.cluster, ...options };
+  print(o.output, await follow(await cluster.ask((client) => client.rescue.restore(request))), reformedText);
+  return EXIT.ok;
+}
+
+async function confirm(plan: ReformPlan, { yes }: QuorumOptions): Promise<void> {
+  note(planText(plan));
+  if (plan.refusal !== undefined) throw new Error(plan.refusal);
+  if (!yes) await confirmByName(plan.cluster, question(plan), "--yes");
 }
 
 function planText({ peers, silent, source, warnings }: ReformPlan): string {
@@ -103,7 +126,7 @@ function planText({ peers, silent, source, warnings }: ReformPlan): string {
     p.snapshot ? `${p.snapshot.file} (revision ${p.snapshot.revision})` : "",
   ]);
   return [
-    table(["peer", "etcd", "revision", "newest snapshot"], rows),
+    table(["peer", "etcd", "revision", "snapshot"], rows),
     ...silent.map(({ error }) => `does not answer: ${error}`),
     ...(source ? [`best source: ${sourceText(source)}`] : []),
     ...warnings.map((w) => `note: ${w}`),
@@ -111,7 +134,7 @@ function planText({ peers, silent, source, warnings }: ReformPlan): string {
 }
 
 function question({ peers, source }: ReformPlan): string {
-  const names = peers.map((p) => p.peer).join(", ");
+  const names = peers.flatMap((p) => (p.etcd === "none" ? [] : [p.peer])).join(", ");
   return `etcd is formed again on ${names} from ${sourceText(source!)}; their old data is kept.`;
 }
 
@@ -119,7 +142,7 @@ function sourceText({ kind, peer, revision, file }: RescueSource): string {
   return `${kind === "snapshot" ? `snapshot ${file} of ${peer}` : `the data of ${peer}`} (revision ${revision})`;
 }
 
-function reformedText({ members, without, source, file, putAside }: ReformResult): string {
+function reformedText({ members, without, source, file, putAside, movedLog: log }: ReformResult): string {
   const rejoin = `\nOnce ${without.join(", ")} can be reached again: milvus-onprem rescue etcd-quorum --rejoin`;
   return [
     facts([
@@ -127,6 +150,9 @@ function reformedText({ members, without, source, file, putAside }: ReformResult
       ["formed from", sourceText(source)],
       ["copy", file],
       ["old data", `${putAside}, in the etcd directory of each peer: delete it once everything works`],
+      ...(log?.segments
+        ? [["log segments", `${log.segments} (${bytes(log.bytes)}) moved to ${log.folder}`] as const]
+        : []),
     ]),
     ...(without.length > 0 ? [rejoin] : []),
     "\ncheck that it works: milvus-onprem status && milvus-onprem smoke",

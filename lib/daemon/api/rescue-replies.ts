@@ -19,12 +19,15 @@ export const evidenceReply: z.ZodType<PeerEvidence> = z
   .object({
     peer: z.string(),
     etcd: z
-      .enum(["serving", "alone", "down"])
-      .describe("`serving`: part of a majority; `alone`: it answers, but has no majority; `down`: no answer"),
+      .enum(["serving", "alone", "down", "none"])
+      .describe(
+        "`serving`: part of a majority; `alone`: it answers, but has no majority; `down`: no answer; `none`: not a member",
+      ),
     clusterId: z.string().optional(),
     revision: z.int().optional().describe("newest revision in its data"),
     problem: z.string().optional().describe("why its data cannot be read"),
     snapshot: z.object({ file: z.string(), sha256: z.string(), bytes, revision: z.int() }).optional(),
+    interrupted: z.boolean().optional().describe("an earlier run hasn't started Milvus again"),
   })
   .meta({ id: "EtcdEvidence" });
 

@@ -16,7 +16,7 @@ const LOOK = "rescue.look";
 const READ_MS = 120_000;
 const RESTORE_MS = 600_000;
 /** Added to the revision of the restored data, so that it's higher than any that clients have seen. */
-const BUMP = 1_000_000_000;
+export const BUMP = 1_000_000_000;
 
 const status = z.object({ revision: z.number() });
 
@@ -31,6 +31,8 @@ export interface NewMember {
   readonly initialCluster: string;
   /** `https://host:port` of this member. */
   readonly peerUrl: string;
+  /** @default BUMP */
+  readonly bump?: number;
 }
 
 /** Data of this host's member of etcd. Stop etcd before you call anything but `revision`. */
@@ -90,7 +92,7 @@ export class EtcdDataDir {
       "--initial-advertise-peer-urls",
       o.peerUrl,
       "--bump-revision",
-      String(BUMP),
+      String(o.bump ?? BUMP),
       "--mark-compacted",
     ];
     await this.etcdutl(restore, {

@@ -3,7 +3,6 @@ import type {
   NospaceReport,
   NospaceRequest,
   PeerEvidence,
-  ReformOptions,
   ReformPlan,
   ReformRequest,
 } from "../../api/rescue";
@@ -15,19 +14,22 @@ import { BadRequest, Conflict } from "../../util/errors";
 import type { Log } from "../../util/log";
 import type { Redactor } from "../../util/redact";
 import { messageOf } from "../../util/wait";
+import type { Records } from "../store/records";
 import type { TaskContext } from "../tasks/task";
 import { RescueMember, type RescueTurn } from "./member";
 import { freeSpace, type NospaceOptions, reportNospace, type Say } from "./nospace";
 import { RescuePeers } from "./peers";
-import { planOf } from "./plan";
+import { effectiveOptions, type Found, movesLog, planOf, type PlanOptions } from "./plan";
 import { reform } from "./reform";
 import { RESCUE_STEPS, type RescueStep, type StepParams } from "./steps";
+import { logStatus, moveLog } from "./woodpecker-log";
 
 export interface RescueDeskOptions {
   readonly log: Log;
   readonly redactor: Redactor;
   /** Undefined while this peer is in no cluster. */
-  readonly cluster: () => { taskContext(signal: AbortSignal): TaskContext } | undefined;
+  readonly cluster: () =>
+    { taskContext(signal: AbortSignal): TaskContext; records?: Pick<Records, "cached"> } | undefined;
 }
 
 /** Does the work that was requested. It continues even if the client disconnects. */
@@ -60,33 +62,56 @@ export class RescueDesk {
     );
   }
 
-  plan(o: ReformOptions): Promise<ReformPlan> {
-    return this.with(async ({ ctx, peers }) =>
-      planOf({ cluster: ctx.spec.name, ...(await peers.look()) }, o),
-    );
+  plan(o: PlanOptions): Promise<ReformPlan> {
+    return this.with(async (tools) => planOf(await this.inspect(tools, o), o));
   }
 
   /** Like `freeSpace`. The work first checks all peers again, and changes nothing if the new plan is refused. */
-  async reform({ cluster, ...request }: ReformRequest): Promise<Begun> {
+  async reform({ cluster, ...o }: ReformRequest & PlanOptions): Promise<Begun> {
     this.confirm(cluster);
-    return this.begin("rescue etcd-quorum", (say) =>
-      this.with(async ({ ctx, peers }) => {
-        const found = await peers.look();
-        const { refusal } = planOf({ cluster: ctx.spec.name, ...found }, request);
+    return this.begin(o.restore ? "rescue restore-etcd" : "rescue etcd-quorum", (say) =>
+      this.with(async (tools) => {
+        const found = await this.inspect(tools, o);
+        const { refusal } = planOf(found, o);
         if (refusal !== undefined) throw new Conflict(refusal);
-        return reform({ run: newRun(), peers: found.peers, request, step: peers.step, say });
+        const [run, request] = [newRun(), effectiveOptions(found, o)];
+        const seenRevision = Number(this.o.cluster()?.records?.cached?.revision ?? 0);
+        const move = movesLog(found, request)
+          ? () => moveLog(tools.ctx, run, this.signalOf(run), say)
+          : undefined;
+        return reform({
+          run,
+          peers: found.peers,
+          request,
+          seenRevision,
+          step: tools.peers.step,
+          moveLog: move,
+          say,
+        });
       }),
     );
   }
 
-  evidence(): Promise<PeerEvidence> {
-    return this.with(({ member }) => member.evidence());
+  evidence(snapshot?: string): Promise<PeerEvidence> {
+    return this.with(({ member }) => member.evidence(snapshot));
   }
 
   /** Does a step that another peer's rescue asks for. Throws if `params` are invalid. */
   step(name: RescueStep, params: unknown): Promise<object> {
     const known = RESCUE_STEPS[name].params.parse(params) as StepParams<RescueStep>;
     return this.with(({ member }) => (member.steps[name] as (p: typeof known) => Promise<object>)(known));
+  }
+
+  private async inspect({ ctx, peers }: Tools, { from }: PlanOptions): Promise<Found> {
+    const [found, log] = await Promise.all([peers.look(from), logStatus(ctx)]);
+    const specRevision = Number(this.o.cluster()?.records?.cached?.spec?.modRevision ?? 0);
+    return { cluster: ctx.spec.name, ...found, log, specRevision };
+  }
+
+  /** Fires when a newer run begins, whose Milvus may create segments with the same numbers. */
+  private signalOf(run: string): AbortSignal {
+    if (this.turn.run !== run) throw new Conflict(`${this.turn.run} has replaced this run`);
+    return this.turn.cancel!.signal;
   }
 
   private begin(what: string, work: (say: Say) => Promise<object>): Begun {

@@ -15,6 +15,8 @@ export interface EvidenceOptions {
   /** etcd's image. */
   readonly image: string;
   readonly dataRoot: string;
+  /** A snapshot to prefer to the newest one. */
+  readonly wanted?: string;
   readonly signal: AbortSignal;
 }
 
@@ -47,8 +49,9 @@ export async function dataOf(
 
 async function newestComplete({ dataRoot, ...o }: EvidenceOptions): Promise<EtcdSnapshotFile | undefined> {
   const dir = new SnapshotDir(dataRoot);
-  const newestFirst = (await dir.list()).reverse().slice(0, SNAPSHOTS);
-  for (const { name: file } of newestFirst) {
+  const newestFirst = (await dir.list()).map(({ name }) => name).reverse();
+  const wanted = newestFirst.filter((name) => name === o.wanted);
+  for (const file of new Set([...wanted, ...newestFirst.slice(0, SNAPSHOTS)])) {
     const found = await verifySnapshot({ ...o, dir, file }).catch(() => undefined);
     const digest = found && (await dir.digest(file));
     if (found && digest) return { file, ...digest, revision: found.revision };

@@ -1,10 +1,11 @@
 import type { PeerEvidence } from "../../api/rescue";
 import { SnapshotDir, verifySnapshot } from "../../backups/etcd-snapshots";
 import { dataDir } from "../../cluster/disks";
+import { hasEtcd } from "../../cluster/etcd";
 import { peerOf } from "../../cluster/host";
 import { ROLES } from "../../cluster/schema/settings";
 import type { EtcdAdmin } from "../../etcd/admin";
-import { etcdPeerUrl } from "../../render";
+import { etcdMemberName, etcdPeerUrl } from "../../render";
 import { Conflict } from "../../util/errors";
 import type { Log } from "../../util/log";
 import { until } from "../../util/wait";
@@ -23,10 +24,17 @@ export interface RescueMemberOptions {
 /** The run that this peer takes part in. */
 export interface RescueTurn {
   run?: string;
+  /** Aborted when a newer run begins. */
+  cancel?: AbortController;
 }
 
 /** Longer than any step, so that the watchdog doesn't start what was stopped here. */
 const HOLD_MS = 1_200_000;
+/** Owner of the holds on Milvus once etcd's data is replaced. They outlast a failed run: Milvus may hang if it starts before the next. */
+const SWAPPED = "rescue-swapped";
+const SWAPPED_HOLD_MS = 86_400_000;
+/** All nodes stop together, so there is no other node to drain to. */
+const STOP_GRACE_SECONDS = 30;
 /** Time for etcd to find a majority after all members have started. */
 const MAJORITY_MS = 120_000;
 const MILVUS: ReadonlySet<string> = new Set([...ROLES, "standalone"]);
@@ -34,6 +42,7 @@ const MILVUS: ReadonlySet<string> = new Set([...ROLES, "standalone"]);
 /** Does the steps that form etcd again on this peer. Each step can be repeated. */
 export class RescueMember {
   private readonly peer: string;
+  private readonly isMember: boolean;
   private readonly data: EtcdDataDir;
   private readonly snapshots: SnapshotDir;
 
@@ -44,11 +53,12 @@ export class RescueMember {
   ) {
     const { config, spec, adapters } = ctx;
     this.peer = config.identity.name;
+    this.isMember = hasEtcd(spec, config.identity);
     this.data = new EtcdDataDir(dataDir(spec, "etcd"), spec.images.etcd, adapters.docker);
     this.snapshots = new SnapshotDir(config.identity.dataRoot);
   }
 
-  async evidence(): Promise<PeerEvidence> {
+  async evidence(wanted?: string): Promise<PeerEvidence> {
     const { adapters, spec, config, signal } = this.ctx;
     const { peer, admin, data } = this;
     const found = (await this.ctx.adapters.docker.components.list()).find(
@@ -56,7 +66,8 @@ export class RescueMember {
     );
     const mayRun = found !== undefined && found.phase !== "exited" && found.phase !== "created";
     const base = { peer, admin, data, mayRun, docker: adapters.docker, image: spec.images.etcd };
-    return evidenceOf({ ...base, dataRoot: config.identity.dataRoot, signal });
+    const evidence = await evidenceOf({ ...base, wanted, dataRoot: config.identity.dataRoot, signal });
+    return { ...evidence, interrupted: this.isSwapped };
   }
 
   readonly steps: { readonly [S in RescueStep]: (params: StepParams<S>) => Promise<StepAnswers[S]> } = {
@@ -65,6 +76,7 @@ export class RescueMember {
     fetch: (params) => this.fetch(params),
     prepare: (params) => this.prepare(params),
     swap: (params) => this.swap(params),
+    startEtcd: (params) => this.startEtcd(params),
     start: (params) => this.start(params),
     thaw: (params) => this.thaw(params),
   };
@@ -74,15 +86,18 @@ export class RescueMember {
     if (!rejoin && (await this.admin.serves(this.peer))) {
       throw new Conflict(`etcd on ${this.peer} is part of a majority, so it is not stopped`);
     }
-    this.o.turn.run = run;
+    this.o.turn.cancel?.abort(new Error(`${run} has replaced this run`));
+    Object.assign(this.o.turn, { run, cancel: new AbortController() });
     this.ctx.holds.set("rescue", "*", "etcd is being formed again", HOLD_MS);
     const services = await this.services();
     await Promise.all(
-      services.filter((s) => MILVUS.has(s)).map((s) => this.ctx.adapters.docker.components.stop(s)),
+      services
+        .filter((s) => MILVUS.has(s))
+        .map((s) => this.ctx.adapters.docker.components.stop(s, STOP_GRACE_SECONDS)),
     );
     if (services.includes("etcd")) await this.ctx.adapters.docker.components.stop("etcd");
     this.say(run, "Milvus and etcd are stopped");
-    return dataOf(this.data, false);
+    return this.isMember ? dataOf(this.data, false) : {};
   }
 
   private async copy({ run }: StepParams<"copy">): Promise<StepAnswers["copy"]> {
@@ -103,17 +118,19 @@ export class RescueMember {
     return answer;
   }
 
-  private async prepare({ run, file, members }: StepParams<"prepare">): Promise<Record<string, never>> {
+  private async prepare({ run, file, members, bump }: StepParams<"prepare">): Promise<Record<string, never>> {
     this.check(run);
     const { spec } = this.ctx;
+    const [own, all] = [peerOf(spec, this.peer), members.map((name) => peerOf(spec, name))];
     await this.data.prepare({
-      name: this.peer,
+      name: etcdMemberName(own),
+      bump,
       snapshots: this.snapshots.path,
       file,
       // A new token gives members new ids. Otherwise, an old member with a longer log could join by mistake.
       token: `${spec.name}-${run}`,
-      initialCluster: members.map((name) => `${name}=${etcdPeerUrl(spec, peerOf(spec, name))}`).join(","),
-      peerUrl: etcdPeerUrl(spec, peerOf(spec, this.peer)),
+      initialCluster: all.map((peer) => `${etcdMemberName(peer)}=${etcdPeerUrl(spec, peer)}`).join(","),
+      peerUrl: etcdPeerUrl(spec, own),
     });
     this.say(run, `created new etcd data from ${file}, for the members ${members.join(", ")}`);
     return {};
@@ -121,19 +138,29 @@ export class RescueMember {
 
   private async swap({ run }: StepParams<"swap">): Promise<Record<string, never>> {
     this.check(run);
+    const reason = "milvus-onprem rescue has replaced etcd's data, and hasn't finished";
+    for (const service of MILVUS) this.ctx.holds.set(SWAPPED, service, reason, SWAPPED_HOLD_MS);
+    if (!this.isMember) return {};
     await this.data.swap(asideOf(run));
     this.say(run, `replaced the old etcd data, and kept it as ${asideOf(run)}`);
     return {};
   }
 
-  private async start({ run }: StepParams<"start">): Promise<Record<string, never>> {
+  private async startEtcd({ run }: StepParams<"startEtcd">): Promise<Record<string, never>> {
     this.check(run);
+    if (!this.isMember) return {};
     await this.ctx.adapters.docker.components.start("etcd");
     const missing = async (): Promise<string | undefined> =>
       (await this.admin.serves(this.peer)) ? undefined : "it has no majority yet";
     const wait = { what: `etcd on ${this.peer}`, deadlineMs: MAJORITY_MS, signal: this.ctx.signal };
     await until(missing, wait);
+    return {};
+  }
+
+  private async start({ run }: StepParams<"start">): Promise<Record<string, never>> {
+    await this.startEtcd({ run });
     await this.startMilvus();
+    for (const service of MILVUS) this.ctx.holds.release(SWAPPED, service);
     this.say(run, "etcd has a majority again, and Milvus is starting");
     return {};
   }
@@ -143,9 +170,9 @@ export class RescueMember {
     if (this.o.turn.run !== run) return {};
     await this.data.forgetPrepared();
     // Members without data would form a new, empty etcd if they were a majority.
-    if (await this.data.isThere()) await this.ctx.adapters.docker.components.start("etcd");
-    await this.startMilvus();
-    this.say(run, "Milvus starts again, and so does etcd if it has data");
+    if (this.isMember && (await this.data.isThere())) await this.ctx.adapters.docker.components.start("etcd");
+    if (!this.isSwapped) await this.startMilvus();
+    this.say(run, "etcd starts again if it has data, and Milvus unless an earlier run is unfinished");
     return {};
   }
 
@@ -154,6 +181,10 @@ export class RescueMember {
     const milvus = (await this.services()).filter((s) => MILVUS.has(s));
     await Promise.all(milvus.map((service) => this.ctx.adapters.docker.components.start(service)));
     this.ctx.holds.release("rescue", "*");
+  }
+
+  private get isSwapped(): boolean {
+    return this.ctx.holds.active.some(({ owner }) => owner === SWAPPED);
   }
 
   private async services(): Promise<string[]> {

@@ -1,5 +1,5 @@
 import type { PeerEvidence, SilentPeer } from "../../api/rescue";
-import { etcdPeers } from "../../cluster/etcd";
+import { hasEtcd } from "../../cluster/etcd";
 import { peerOf } from "../../cluster/host";
 import { messageOf, within } from "../../util/wait";
 import { askPeer, type PeerRequest, textOf } from "../tasks/peer-request";
@@ -10,7 +10,7 @@ import { RESCUE_STEPS, type RescueStep, type StepAnswers, type StepParams, type 
 /** Long enough to read and hash a snapshot of 4 GiB. */
 const LOOK_MS = 240_000;
 
-/** Asks the peers that run etcd. Needs no leader, because there is none without etcd. */
+/** Sends requests to all peers, because Milvus must also stop on those without etcd. Needs no leader, because there is none without etcd. */
 export class RescuePeers {
   constructor(
     private readonly ctx: TaskContext,
@@ -18,10 +18,15 @@ export class RescuePeers {
   ) {}
 
   /** What each peer has, or why it doesn't answer. */
-  async look(): Promise<{ peers: PeerEvidence[]; silent: SilentPeer[] }> {
-    const names = etcdPeers(this.ctx.spec).map((p) => p.name);
-    const looked = await Promise.allSettled(names.map((name) => this.evidenceOf(name)));
-    const peers = looked.flatMap((l) => (l.status === "fulfilled" ? [l.value] : []));
+  async look(snapshot?: string): Promise<{ peers: PeerEvidence[]; silent: SilentPeer[] }> {
+    const { spec } = this.ctx;
+    const names = spec.peers.map((p) => p.name);
+    const looked = await Promise.allSettled(names.map((name) => this.evidenceOf(name, snapshot)));
+    const peers = looked
+      .flatMap((l) => (l.status === "fulfilled" ? [l.value] : []))
+      .map((p): PeerEvidence =>
+        hasEtcd(spec, { name: p.peer }) ? p : { ...p, etcd: "none", revision: undefined },
+      );
     const silent = looked.flatMap((l, i) =>
       l.status === "rejected" ? [{ peer: names[i]!, error: messageOf(l.reason) }] : [],
     );
@@ -44,9 +49,14 @@ export class RescuePeers {
     });
   };
 
-  private async evidenceOf(peer: string): Promise<PeerEvidence> {
-    if (this.isHere(peer)) return within(LOOK_MS, "the check of this peer", this.own.evidence());
-    return (await this.ask(peer, { method: "GET", path: "/internal/rescue" }, LOOK_MS)) as PeerEvidence;
+  private async evidenceOf(peer: string, snapshot?: string): Promise<PeerEvidence> {
+    if (this.isHere(peer)) return within(LOOK_MS, "the check of this peer", this.own.evidence(snapshot));
+    const query = snapshot === undefined ? "" : `?snapshot=${encodeURIComponent(snapshot)}`;
+    return (await this.ask(
+      peer,
+      { method: "GET", path: `/internal/rescue${query}` },
+      LOOK_MS,
+    )) as PeerEvidence;
   }
 
   private isHere(peer: string): boolean {

@@ -1,13 +1,8 @@
-import type {
-  EtcdSnapshotFile,
-  PeerEvidence,
-  ReformRequest,
-  ReformResult,
-  RescueSource,
-} from "../../api/rescue";
+import type { EtcdSnapshotFile, MovedLog, PeerEvidence, ReformResult, RescueSource } from "../../api/rescue";
 import { messageOf } from "../../util/wait";
+import { BUMP } from "./data-dir";
 import type { Say } from "./nospace";
-import { serving, sourceOf } from "./plan";
+import { type PlanOptions, serving, sourceOf } from "./plan";
 import { asideOf, type RescueStep, type StepAnswers, type StepParams, type StepRunner } from "./steps";
 
 export interface ReformWork {
@@ -15,7 +10,11 @@ export interface ReformWork {
   readonly run: string;
   /** What was found on the peers that take part. */
   readonly peers: readonly PeerEvidence[];
-  readonly request: Pick<ReformRequest, "from" | "without" | "rejoin">;
+  readonly request: PlanOptions;
+  /** The last revision that this daemon has seen. */
+  readonly seenRevision?: number;
+  /** Set if Woodpecker's log may have segments that the source doesn't know. */
+  readonly moveLog?: () => Promise<MovedLog>;
   readonly step: StepRunner;
   readonly say: Say;
 }
@@ -23,13 +22,14 @@ export interface ReformWork {
 type Copy = Pick<EtcdSnapshotFile, "file" | "sha256" | "bytes">;
 
 /**
- * Forms etcd again from one file, on all peers that take part, as docs/restore-etcd.md does by hand. Replaces the old data only when the new
+ * Forms etcd again from one file, on all peers that take part. Replaces the old data only when the new
  * data is ready on all peers. If a step fails before, everything starts again as it was.
  */
 export async function reform(work: ReformWork): Promise<ReformResult> {
-  const members = work.peers.map((p) => p.peer);
+  const members = work.peers.filter((p) => p.etcd !== "none").map((p) => p.peer);
   const { source, copy } = await undoing(work, async () => {
-    const source = await chosen(work, await freeze(work));
+    const frozen = await freeze(work);
+    const source = await chosen(work, frozen);
     work.say(`forming etcd again from ${describe(source)}`);
     const copy = await copyOf(work, source);
     const holder = source.peer;
@@ -40,21 +40,47 @@ export async function reform(work: ReformWork): Promise<ReformResult> {
       members.filter((m) => m !== holder),
     );
     work.say(`${copy.file} is on ${members.join(", ")}`);
-    await all(work, "prepare", { file: copy.file, members });
+    await all(work, "prepare", { file: copy.file, members, bump: bumpFor(work, frozen, source) }, members);
     work.say("the new data is ready on all of them");
     return { source, copy };
   });
   await all(work, "swap", {});
   work.say(`replaced the old data, and kept it as ${asideOf(work.run)}`);
+  const movedLog = work.moveLog && (await moveLog(work, work.moveLog));
   await all(work, "start", {});
   work.say(`etcd has a majority again: ${members.join(", ")}; Milvus is starting`);
   const without = work.request.without ?? [];
-  return { source, members, without, file: copy.file, putAside: asideOf(work.run) };
+  return { source, members, without, file: copy.file, putAside: asideOf(work.run), movedLog };
+}
+
+async function moveLog(work: ReformWork, move: () => Promise<MovedLog>): Promise<MovedLog> {
+  await all(work, "startEtcd", {});
+  work.say("etcd has started; checking Woodpecker's log for segments that it doesn't know");
+  const moved = await move().catch((error: unknown) => {
+    const what = "etcd has its new data, but Milvus stays stopped, because moving log segments failed";
+    throw new Error(`${what}: ${messageOf(error)}; fix that and run the command again`, { cause: error });
+  });
+  work.say(moved.segments > 0 ? `moved ${moved.segments} log segments to ${moved.folder}` : "it has none");
+  return moved;
+}
+
+/**
+ * Adds the bumps of earlier runs that the source doesn't have: daemons reject a leader whose term (a revision) is lower than one that they have
+ * seen. Undefined if there are none, because daemons before 0.3.0 reject the parameter.
+ */
+function bumpFor(
+  { seenRevision = 0 }: ReformWork,
+  peers: readonly PeerEvidence[],
+  source: RescueSource,
+): number | undefined {
+  const newest = Math.max(seenRevision, ...peers.map((p) => p.revision ?? 0));
+  const earlier = Math.round((newest - source.revision) / BUMP);
+  return earlier > 0 ? (earlier + 1) * BUMP : undefined;
 }
 
 /** Stops Milvus and etcd, and returns the final revisions. */
 async function freeze(work: ReformWork): Promise<PeerEvidence[]> {
-  const found = await all(work, "freeze", { rejoin: work.request.rejoin ?? false });
+  const found = await all(work, "freeze", { rejoin: Boolean(work.request.rejoin || work.request.restore) });
   work.say(`Milvus and etcd are stopped on ${work.peers.map((p) => p.peer).join(", ")}`);
   return work.peers.map((peer, i) => ({ ...peer, revision: undefined, ...found[i] }));
 }

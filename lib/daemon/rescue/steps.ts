@@ -9,7 +9,7 @@ const bytes = z.number().int().nonnegative();
 
 /** The steps that form etcd again, in this order, and how long a peer may take for each. */
 export const RESCUE_STEPS = {
-  /** Stop Milvus and etcd. */
+  /** Stop Milvus and etcd. `rejoin`: even if etcd has a majority. */
   freeze: { params: z.strictObject({ run, rejoin: z.boolean() }), deadlineMs: 240_000 },
   /** Write the data as a snapshot. */
   copy: { params: z.strictObject({ run }), deadlineMs: 900_000 },
@@ -17,11 +17,18 @@ export const RESCUE_STEPS = {
   fetch: { params: z.strictObject({ run, from: z.string(), file, sha256, bytes }), deadlineMs: 900_000 },
   /** Create the new data next to the old. */
   prepare: {
-    params: z.strictObject({ run, file, members: z.array(z.string()).min(1) }),
+    params: z.strictObject({
+      run,
+      file,
+      members: z.array(z.string()).min(1),
+      bump: z.int().positive().optional(),
+    }),
     deadlineMs: 660_000,
   },
   /** Replace the old data with the new, and keep the old. */
   swap: { params: z.strictObject({ run }), deadlineMs: 60_000 },
+  /** Start only etcd, so that Woodpecker's log can be compared with it. */
+  startEtcd: { params: z.strictObject({ run }), deadlineMs: 180_000 },
   /** Start etcd, and Milvus once it has a majority. */
   start: { params: z.strictObject({ run }), deadlineMs: 180_000 },
   /** Undo `freeze`: start everything again with the old data. */
@@ -38,6 +45,7 @@ export interface StepAnswers {
   readonly fetch: { readonly fetched: boolean };
   readonly prepare: Record<string, never>;
   readonly swap: Record<string, never>;
+  readonly startEtcd: Record<string, never>;
   readonly start: Record<string, never>;
   readonly thaw: Record<string, never>;
 }

@@ -66,6 +66,7 @@ const actions: RescueActions = {
       without: ["peer-3"],
       file: "run.db",
       putAside: "member.old-run",
+      movedLog: { segments: 3, bytes: 2 ** 20, folder: "bucket/files/wp-moved/run" },
     }),
   evidence: async () => LOST.peers[0]!,
   step: async () => ({}),
@@ -164,14 +165,42 @@ describe("etcd-quorum", () => {
   });
 });
 
-test.each([["nospace"], ["etcd-quorum"]])("%s does nothing without a confirmation", async (command) => {
-  const { code, stderr } = await rescue(command);
-  expect([code, stderr]).toEqual([
-    2,
-    expect.stringContaining("this needs a confirmation, and there is no terminal to ask on: use --yes"),
-  ]);
-  expect(asked).toEqual([]);
+describe("restore-etcd", () => {
+  test("shows what is lost before it starts, and then where the old data and the log segments are", async () => {
+    const { code, stdout, stderr } = await rescue(
+      "restore-etcd",
+      "backups/etcd/s.db",
+      "--without",
+      "peer-3",
+      "--yes",
+    );
+    expect(code).toBe(0);
+    expect(stderr).toMatch(
+      /note: the last moments are lost\n.*"restore":true,"from":"s.db".*\nhalf of it is done/,
+    );
+    expect(stdout).toMatch(
+      /member\.old-run.*\nlog segments +3 \(1\.0 MiB\) moved to bucket\/files\/wp-moved\/run/,
+    );
+    expect(asked).toEqual([{ cluster: "vectors", restore: true, from: "s.db", without: ["peer-3"] }]);
+  });
+
+  test("needs the name of a snapshot", async () => {
+    expect((await rescue("restore-etcd", "--yes")).code).toBe(2);
+    expect(asked).toEqual([]);
+  });
 });
+
+test.each(["nospace", "etcd-quorum", "restore-etcd s.db"])(
+  "%s does nothing without a confirmation",
+  async (command) => {
+    const { code, stderr } = await rescue(...command.split(" "));
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining("this needs a confirmation, and there is no terminal to ask on: use --yes"),
+    ]);
+    expect(asked).toEqual([]);
+  },
+);
 
 describe("the API", () => {
   const post = (body: object, bearer?: string) =>

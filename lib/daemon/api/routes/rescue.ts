@@ -4,11 +4,11 @@ import type {
   NospaceReport,
   NospaceRequest,
   PeerEvidence,
-  ReformOptions,
   ReformPlan,
   ReformRequest,
 } from "../../../api/rescue";
 import { messageOf } from "../../../util/wait";
+import type { PlanOptions } from "../../rescue/plan";
 import { RESCUE_STEPS, type RescueStep } from "../../rescue/steps";
 import { EventStream } from "../event-stream";
 import { evidenceReply, nospaceReply, planReply } from "../rescue-replies";
@@ -20,9 +20,9 @@ type Work = (say: (sentence: string) => void) => Promise<object>;
 export interface RescueActions {
   nospace(): Promise<NospaceReport>;
   freeSpace(request: NospaceRequest): Promise<Work>;
-  plan(o: ReformOptions): Promise<ReformPlan>;
-  reform(request: ReformRequest): Promise<Work>;
-  evidence(): Promise<PeerEvidence>;
+  plan(o: PlanOptions): Promise<ReformPlan>;
+  reform(request: ReformRequest & PlanOptions): Promise<Work>;
+  evidence(snapshot?: string): Promise<PeerEvidence>;
   step(name: RescueStep, params: unknown): Promise<object>;
 }
 
@@ -42,10 +42,16 @@ const options = {
   rejoin: z.boolean().optional().describe("also include peers that are not part of the majority"),
 };
 const names = z.array(name).describe("peers that don't answer, and are left out");
+const nameList = z.string().max(4096).optional().describe("names, separated by commas");
 
 /** To rescue etcd, through any peer. These routes work without a leader, and while etcd accepts no writes. */
 export function rescueRoutes(actions: RescueActions): Route[] {
-  return [...nospaceRoutes(actions), ...quorumRoutes(actions), ...peerRoutes(actions)];
+  return [
+    ...nospaceRoutes(actions),
+    ...quorumRoutes(actions),
+    ...restoreRoutes(actions),
+    ...peerRoutes(actions),
+  ];
 }
 
 function nospaceRoutes(actions: RescueActions): Route[] {
@@ -79,7 +85,7 @@ function quorumRoutes(actions: RescueActions): Route[] {
       .enum(["true", "false"])
       .optional()
       .transform((v) => v === "true"),
-    without: z.string().max(4096).optional().describe("names, separated by commas"),
+    without: nameList,
   });
   return [
     route({
@@ -107,6 +113,34 @@ function quorumRoutes(actions: RescueActions): Route[] {
   ];
 }
 
+function restoreRoutes(actions: RescueActions): Route[] {
+  const path = "/rescue/restore-etcd";
+  const snapshot = name.describe("name of a file in backups/etcd on any peer");
+  return [
+    route({
+      ...member,
+      method: "GET",
+      path,
+      summary: "Whether a snapshot of etcd can be restored, and what would be lost",
+      query: z.object({ snapshot, without: nameList }),
+      replies: { 200: { description: "What would be done", schema: planReply } },
+      handle: async ({ query: { snapshot: from, without } }) => ({
+        body: await actions.plan({ restore: true, from, without: without?.split(",") }),
+      }),
+    }),
+    route({
+      ...member,
+      method: "POST",
+      path,
+      summary: "Replace etcd's data with a snapshot, with or without quorum",
+      body: z.strictObject({ cluster, snapshot, without: names.optional() }),
+      replies: EVENTS,
+      handle: async ({ body: { snapshot: from, ...others }, signal }) =>
+        told(await actions.reform({ ...others, restore: true, from }), signal),
+    }),
+  ];
+}
+
 function peerRoutes(actions: RescueActions): Route[] {
   const step = z.enum(Object.keys(RESCUE_STEPS) as [RescueStep, ...RescueStep[]]);
   return [
@@ -115,10 +149,11 @@ function peerRoutes(actions: RescueActions): Route[] {
       method: "GET",
       path: "/internal/rescue",
       summary: "Data on this peer from which etcd could be formed again",
+      query: z.object({ snapshot: name.optional() }),
       replies: {
         200: { description: "State of its etcd, its data and its snapshots", schema: evidenceReply },
       },
-      handle: async () => ({ body: await actions.evidence() }),
+      handle: async ({ query }) => ({ body: await actions.evidence(query.snapshot) }),
     }),
     route({
       ...internal,

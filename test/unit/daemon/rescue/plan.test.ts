@@ -1,10 +1,11 @@
 import type { PeerEvidence } from "../../../../lib/api/rescue";
-import { planOf, sourceOf } from "../../../../lib/daemon/rescue/plan";
+import { effectiveOptions, movesLog, planOf, sourceOf } from "../../../../lib/daemon/rescue/plan";
 
 const member = (n: number, change: Partial<PeerEvidence> = {}): PeerEvidence => ({
   peer: `peer-${n}`,
   etcd: "alone",
   clusterId: "1",
+  interrupted: false,
   ...change,
 });
 const snapshot = (revision: number, day = "20260102") => ({
@@ -143,4 +144,89 @@ test("warns of lost writes, unreadable data and a possible second etcd", () => {
     without: ["peer-3"],
   });
   expect(outOfReach.warnings[0]).toMatch(/last writes/);
+});
+
+const log = { folder: "bucket/files/wp-moved" };
+
+describe("a restore", () => {
+  const { file } = snapshot(3);
+  const restore = { restore: true, from: file };
+  const healthy = found([member(1, { etcd: "serving", revision: 9, snapshot: snapshot(3) })]);
+
+  test.each(["serving", "alone", "down"] as const)("uses the snapshot while etcd is %s", (etcd) => {
+    const plan = planOf(
+      found([member(1, { etcd, revision: 9 }), member(2, { snapshot: snapshot(3) })]),
+      restore,
+    );
+    expect(plan.refusal).toBeUndefined();
+    expect(plan.source).toEqual({ kind: "snapshot", peer: "peer-2", revision: 3, file });
+  });
+
+  test.each([
+    [
+      "a missing snapshot",
+      healthy,
+      "etcd.db",
+      /no reachable peer has an intact snapshot "etcd.db".*-job\.db$/,
+    ],
+    ["the name of a peer", healthy, "peer-1", /no reachable peer has an intact snapshot "peer-1"/],
+    ["an unreachable peer", { ...healthy, silent: [silent(2)] }, file, /--without peer-2$/],
+    [
+      "an unavailable object store",
+      { ...healthy, log: { ...log, problem: "timeout" } },
+      file,
+      /timeout.*nothing was changed$/,
+    ],
+    [
+      "an older daemon",
+      found([...healthy.peers, member(2, { interrupted: undefined })]),
+      file,
+      /on peer-2 is older than 0.3.0/,
+    ],
+    [
+      "peers that all have no etcd",
+      found([member(6, { etcd: "none", snapshot: snapshot(3) })]),
+      file,
+      /^no peer that runs etcd/,
+    ],
+  ])("is rejected with %s", (_, at, from, reason) => {
+    expect(planOf(at, { restore: true, from }).refusal).toMatch(reason);
+  });
+
+  test.each([
+    ["Woodpecker", { log }, /log segments .* are lost; .*moved to bucket\/files\/wp-moved/],
+    ["Woodpecker and IAM", { log: {} }, /can't move these segments, and Milvus may hang/],
+    ["another queue", {}, /newer rows are lost unless the queue still has them/],
+    ["a newer configuration", { specRevision: 4 }, /the cluster was changed after/],
+  ])("says what is lost with %s", (_, more, warning) => {
+    expect(planOf({ ...healthy, ...more }, restore).warnings).toContainEqual(expect.stringMatching(warning));
+  });
+
+  test("doesn't warn about the configuration if the snapshot has the current one", () => {
+    expect(planOf({ ...healthy, specRevision: 3 }, restore).warnings.join()).not.toContain("was changed");
+  });
+});
+
+test("Woodpecker's log is checked unless all peers rejoin", () => {
+  const peers = [member(1, { etcd: "serving", revision: 9 }), member(2)];
+  expect(movesLog({ ...found(peers), log }, { rejoin: true })).toBe(false);
+  expect(movesLog({ ...found(peers, 3), log }, { rejoin: true })).toBe(true);
+  expect(movesLog({ ...found([member(1, { revision: 9 })]), log }, {})).toBe(true);
+  expect(movesLog({ ...found(peers), log: {} }, { restore: true })).toBe(false);
+  expect(movesLog(found(peers), { restore: true })).toBe(false);
+});
+
+test("an interrupted rescue can be repeated although etcd has quorum again, and continues from that data", () => {
+  const at = {
+    ...found([member(1, { etcd: "serving", revision: 9, snapshot: snapshot(3), interrupted: true })]),
+    log,
+  };
+  const requested = { from: snapshot(3).file };
+  expect(planOf(at, requested)).toMatchObject({ refusal: undefined, source: { kind: "member" } });
+  expect(movesLog(at, effectiveOptions(at, requested))).toBe(true);
+});
+
+test("a peer without etcd is no reason to rejoin", () => {
+  const at = found([member(1, { etcd: "serving", revision: 9 }), member(6, { etcd: "none" })]);
+  expect(planOf(at, { rejoin: true }).refusal).toMatch(/^all peers that answer are part of etcd/);
 });
