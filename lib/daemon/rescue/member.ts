@@ -159,6 +159,8 @@ export class RescueMember {
 
   private async start({ run }: StepParams<"start">): Promise<Record<string, never>> {
     await this.startEtcd({ run });
+    // A newer run may have begun during the wait.
+    this.check(run);
     await this.startMilvus();
     for (const service of MILVUS) this.ctx.holds.release(SWAPPED, service);
     this.say(run, "etcd has a majority again, and Milvus is starting");

@@ -90,7 +90,8 @@ function refusalByPeers(found: Found, o: PlanOptions): string | undefined {
   const needsAll = o.restore || movesLog(found, o);
   const older = found.peers.filter((p) => p.interrupted === undefined && (needsAll || p.etcd === "none"));
   if (older.length === 0) return undefined;
-  return `the daemon on ${names(older)} is older than 0.3.0, and can't take part: upgrade it, or run milvus-onprem rescue etcd-quorum on that peer`;
+  const fix = "upgrade it, or run milvus-onprem rescue etcd-quorum on that peer, which moves no log segments";
+  return `the daemon on ${names(older)} is older than 0.3.0, and can't take part: ${fix}`;
 }
 
 function refusalOfRestore(
@@ -181,7 +182,7 @@ function rowWarnings({ kind }: RescueSource, { log }: Found): string[] {
       : [];
   if (!log)
     return kind === "snapshot" ? ["newer rows are lost unless the queue still has them", ...compacted] : [];
-  const lost = "inserts and deletes in log segments that Woodpecker began after that are lost";
+  const lost = "inserts and deletes in log segments that are newer than this data are lost";
   const moved = log.folder
     ? `${lost}; these segments are moved to ${log.folder}, and newer snapshots no longer match the log`
     : `${lost}; with auth = iam, the daemons can't move these segments, and Milvus may hang on them: see docs/restore-etcd.md`;
