@@ -1,6 +1,7 @@
 import type { PeerEvidence } from "../../api/rescue";
 import { SnapshotDir, verifySnapshot } from "../../backups/etcd-snapshots";
 import { dataDir } from "../../cluster/disks";
+import { DEFAULT_GRACE_SECONDS } from "../../cluster/drain";
 import { hasEtcd } from "../../cluster/etcd";
 import { peerOf } from "../../cluster/host";
 import { ROLES } from "../../cluster/schema/settings";
@@ -33,8 +34,6 @@ const HOLD_MS = 1_200_000;
 /** Owner of the holds on Milvus once etcd's data is replaced. They outlast a failed run: Milvus may hang if it starts before the next. */
 const SWAPPED = "rescue-swapped";
 const SWAPPED_HOLD_MS = 86_400_000;
-/** All nodes stop together, so there is no other node to drain to. */
-const STOP_GRACE_SECONDS = 30;
 /** Time for etcd to find a majority after all members have started. */
 const MAJORITY_MS = 120_000;
 const MILVUS: ReadonlySet<string> = new Set([...ROLES, "standalone"]);
@@ -93,7 +92,7 @@ export class RescueMember {
     await Promise.all(
       services
         .filter((s) => MILVUS.has(s))
-        .map((s) => this.ctx.adapters.docker.components.stop(s, STOP_GRACE_SECONDS)),
+        .map((s) => this.ctx.adapters.docker.components.stop(s, DEFAULT_GRACE_SECONDS)),
     );
     if (services.includes("etcd")) await this.ctx.adapters.docker.components.stop("etcd");
     this.say(run, "Milvus and etcd are stopped");
