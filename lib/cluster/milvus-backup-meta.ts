@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { slice } from "./go-json";
 
 /** The description that milvus-backup writes of a backup. As in milvus-backup.ts, comments name the source file. */
 
@@ -7,7 +8,7 @@ export const META = "meta/full_meta.json";
 
 const id = z.string().default("0");
 const log = z.object({ log_id: id, log_size: z.coerce.number().default(0) });
-const fieldLogs = z.object({ fieldID: id, binlogs: z.array(log).nullish() });
+const fieldLogs = z.object({ fieldID: id, binlogs: slice(log) });
 const segment = z.object({
   segment_id: id,
   collection_id: id,
@@ -15,20 +16,20 @@ const segment = z.object({
   group_id: id,
   num_of_rows: z.coerce.number().default(0),
   size: z.coerce.number().default(0),
-  binlogs: z.array(fieldLogs).nullish(),
-  deltalogs: z.array(fieldLogs).nullish(),
+  binlogs: slice(fieldLogs),
+  deltalogs: slice(fieldLogs),
 });
 const partition = z.object({
   partition_name: z.string(),
-  segment_backups: z.array(segment).nullish(),
+  segment_backups: slice(segment),
 });
 const collection = z.object({
   db_name: z.string().default("default"),
   collection_name: z.string(),
   load_state: z.string().default(""),
-  aliases: z.array(z.string()).nullish(),
-  partition_backups: z.array(partition).nullish(),
-  l0_segments: z.array(segment).nullish(),
+  aliases: slice(z.string()),
+  partition_backups: slice(partition),
+  l0_segments: slice(segment),
 });
 
 /**
@@ -37,8 +38,8 @@ const collection = z.object({
 const meta = z.object({
   name: z.string(),
   milvus_version: z.string().default(""),
-  database_backups: z.array(z.object({ db_name: z.string() })).nullish(),
-  collection_backups: z.array(collection).nullish(),
+  database_backups: slice(z.object({ db_name: z.string() })),
+  collection_backups: slice(collection),
   rbac_meta: z.unknown().optional(),
 });
 
@@ -57,8 +58,7 @@ export function wasLoaded({ load_state }: MetaCollection): boolean {
 }
 
 export function segmentsOf(c: MetaCollection): MetaSegment[] {
-  const own = c.partition_backups?.flatMap(({ segment_backups }) => segment_backups ?? []) ?? [];
-  return [...own, ...(c.l0_segments ?? [])];
+  return [...c.partition_backups.flatMap(({ segment_backups }) => segment_backups), ...c.l0_segments];
 }
 
 /** Partition id of a segment that belongs to all partitions. Its path has no group. */
@@ -69,14 +69,14 @@ export function objectsOfSegment(s: MetaSegment): { path: string; bytes: number 
   const place = [s.collection_id, s.partition_id];
   const grouped = [...place, s.group_id, s.segment_id].join("/");
   const deltas = s.partition_id === EVERY_PARTITION ? [...place, s.segment_id].join("/") : grouped;
-  const inserted = (s.binlogs ?? []).flatMap(({ fieldID, binlogs }) =>
-    (binlogs ?? []).map((b) => ({
+  const inserted = s.binlogs.flatMap(({ fieldID, binlogs }) =>
+    binlogs.map((b) => ({
       path: `binlogs/insert_log/${grouped}/${fieldID}/${b.log_id}`,
       bytes: b.log_size,
     })),
   );
-  const deleted = (s.deltalogs ?? []).flatMap(({ binlogs }) =>
-    (binlogs ?? []).map((b) => ({ path: `binlogs/delta_log/${deltas}/${b.log_id}`, bytes: b.log_size })),
+  const deleted = s.deltalogs.flatMap(({ binlogs }) =>
+    binlogs.map((b) => ({ path: `binlogs/delta_log/${deltas}/${b.log_id}`, bytes: b.log_size })),
   );
   return [...inserted, ...deleted];
 }

@@ -45,7 +45,7 @@ export async function missingFiles(
   { collection_backups }: BackupMeta,
 ): Promise<Verified> {
   const wanted = new Map<string, number>();
-  for (const c of collection_backups ?? [])
+  for (const c of collection_backups)
     for (const o of segmentsOf(c).flatMap(objectsOfSegment)) wanted.set(`${folder}/${o.path}`, o.bytes);
   const files = wanted.size + 1;
   const findings: Finding[] = [];
@@ -82,11 +82,11 @@ export function parsedMeta(what: string, content: string): BackupMeta {
 
 /** The users' collections, without those that daemons and restores create for a while. */
 export function collectionsIn({ collection_backups }: BackupMeta): PhysicalCollection[] {
-  return (collection_backups ?? []).map(collectionOf).filter((c) => !isOurs(c));
+  return collection_backups.map(collectionOf).filter((c) => !isOurs(c));
 }
 
 export function databasesIn({ database_backups }: BackupMeta): string[] {
-  const names = (database_backups ?? []).map(({ db_name }) => db_name);
+  const names = database_backups.map(({ db_name }) => db_name);
   return names.filter((database) => !isOurs({ database, name: "" }));
 }
 
@@ -96,8 +96,8 @@ function collectionOf(c: MetaCollection): PhysicalCollection {
   return {
     database: c.db_name,
     name: c.collection_name,
-    aliases: [...(c.aliases ?? [])],
-    partitions: (c.partition_backups ?? []).map(({ partition_name }) => partition_name),
+    aliases: c.aliases,
+    partitions: c.partition_backups.map(({ partition_name }) => partition_name),
     loaded: wasLoaded(c),
     rows: segments.reduce((sum, { num_of_rows }) => sum + num_of_rows, 0),
     bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),

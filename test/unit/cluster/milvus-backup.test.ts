@@ -41,7 +41,7 @@ describe("parseMeta", () => {
     "l0_segments":[{"segment_id":9,"collection_id":${ID},"partition_id":-1,"deltalogs":[{"binlogs":[{"log_size":5,"log_id":8}]}]}]}]}`;
 
   test("reads every object with its size, and keeps all digits of Milvus' ids", () => {
-    const [films] = parseMeta(text).collection_backups!;
+    const [films] = parseMeta(text).collection_backups;
     expect(films).toMatchObject({ db_name: "default", collection_name: "films" });
     expect(wasLoaded(films!)).toBe(true);
     const segment = `${ID}/450953432541364226/450953432541364227/450953432541364227`;
@@ -53,7 +53,7 @@ describe("parseMeta", () => {
   });
 
   test("finds no collections in the backup of an empty Milvus", () => {
-    expect(parseMeta('{"name":"a"}').collection_backups ?? []).toEqual([]);
+    expect(parseMeta('{"name":"a"}').collection_backups).toEqual([]);
   });
 
   test("doesn't change digits in strings", () => {
