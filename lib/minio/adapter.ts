@@ -11,7 +11,7 @@ import {
   refusal,
 } from "./client";
 import { healAll } from "./heal-sequence";
-import { type MinioNode, nodesOf, type ServerInfo } from "./nodes";
+import { type MinioNode, nodesOf, serverInfo, type ServerInfo } from "./nodes";
 import { bucketPolicy, policyName, samePolicy, type Policy } from "./policy";
 
 /**
@@ -70,14 +70,16 @@ export class MinioAdapter {
 
   /** Bytes of the objects in each pool. MinIO's scanner may have counted them hours ago. */
   async stored(via: string): Promise<number[]> {
-    const { pools = {} } = await this.info(via);
-    return this.spec.storage.pools.map((_, i) =>
-      Object.values(pools[i] ?? {}).reduce((sum, { usage = 0 }) => sum + usage, 0),
-    );
+    const { pools } = await this.info(via);
+    return this.spec.storage.pools.map((_, i) => {
+      if (!pools[i])
+        throw new Error(`MinIO on ${via} reports no usage of pool ${i + 1}: retry once it has started`);
+      return Object.values(pools[i]).reduce((sum, { usage }) => sum + usage, 0);
+    });
   }
 
   /** See healAll. */
-  heal(via: string, signal: AbortSignal, onPoll?: () => void): Promise<void> {
+  heal(via: string, signal: AbortSignal, onPoll?: () => void): Promise<string | undefined> {
     return healAll({ http: this.http, root: this.root, via, signal, onPoll });
   }
 
@@ -130,10 +132,8 @@ export class MinioAdapter {
     throw refusal(via, request, answer);
   }
 
-  private async info(via: string, timeoutMs?: number): Promise<ServerInfo> {
-    return JSON.parse(
-      await this.root.call(via, { method: "GET", path: `${ADMIN}/info`, timeoutMs }),
-    ) as ServerInfo;
+  private info(via: string, timeoutMs?: number): Promise<ServerInfo> {
+    return this.root.json(via, { method: "GET", path: `${ADMIN}/info`, timeoutMs }, serverInfo);
   }
 
   private async listPools(via: string): Promise<Pool[]> {

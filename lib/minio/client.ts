@@ -1,4 +1,5 @@
 import { sign } from "aws4";
+import { z } from "zod";
 import { hostPort, peerOf } from "../cluster/host";
 import type { MinioSpec } from "../cluster/pool";
 import type { Http, HttpAnswer } from "../util/http";
@@ -79,6 +80,11 @@ export class MinioClient {
     throw refusal(via, request, answer);
   }
 
+  /** Returns the response's JSON. Throws if MinIO rejects the request. */
+  async json<T>(via: string, request: MinioRequest, schema: z.ZodType<T>): Promise<T> {
+    return parseResponse(via, request, await this.send(via, request), schema);
+  }
+
   /** Encrypts a body with the credentials in use, so that only MinIO can read it. */
   encrypted(body: object): Buffer {
     return encrypt(this.credentials.secretKey, Buffer.from(JSON.stringify(body)));
@@ -99,6 +105,26 @@ const isUnknown = ({ body }: HttpAnswer): boolean => isUnknownSigner(problemIn(b
 export function refusal(via: string, { method, path }: MinioRequest, { status, body }: HttpAnswer): Error {
   const what = `MinIO on ${via}: ${method} ${path.split("?")[0]}`;
   return new Error(`${what} answered ${status}: ${problemIn(body).text}`);
+}
+
+/** An error can have status 200: a slow heal request sends its status after 10 s (HealHandler, RELEASE.2025-09-07). */
+export function parseResponse<T>(
+  via: string,
+  request: MinioRequest,
+  response: HttpAnswer,
+  schema: z.ZodType<T>,
+): T {
+  if (response.status !== 200 || fromJson(response.body)?.code) throw refusal(via, request, response);
+  try {
+    return schema.parse(JSON.parse(response.body));
+  } catch (error) {
+    const what = `${request.method} ${request.path.split("?")[0]}`;
+    const why =
+      error instanceof z.ZodError
+        ? z.prettifyError(error).replace(/\s+/g, " ").slice(0, 200)
+        : "it is not JSON";
+    throw new Error(`MinIO on ${via}: unexpected response to ${what}: ${why}`, { cause: error });
+  }
 }
 
 /** Reads an error, which the admin API returns as JSON and S3 as XML. `code` is empty if the body is neither. */

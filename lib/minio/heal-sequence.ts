@@ -1,7 +1,9 @@
 /** One heal of all objects, through MinIO's admin API. Source: minio/minio RELEASE.2025-09-07 cmd/admin-heal-ops.go, HealHandler. */
+import { z } from "zod";
+import { slice } from "../cluster/go-json";
 import type { Http } from "../util/http";
 import { until } from "../util/wait";
-import { ADMIN, type MinioClient, NEVER, problemIn, refusal } from "./client";
+import { ADMIN, type MinioClient, NEVER, parseResponse, problemIn, refusal } from "./client";
 
 const PATH = `${ADMIN}/heal/`;
 /** A scan takes as long as the store is large, so the timeout only applies to one that makes no progress. */
@@ -20,23 +22,44 @@ interface Heal {
   readonly onPoll?: () => void;
 }
 
-interface Status {
-  readonly Summary: string;
-  readonly Detail?: string;
-  readonly StartTime?: string;
-  /** The objects that were scanned since the last request. */
-  readonly Items?: readonly unknown[] | null;
-}
+/** madmin.HealResultItem (v3.0.109). An object that can't be healed doesn't fail the heal: only its item has the error. */
+const item = z.object({
+  type: z.string(),
+  bucket: z.string(),
+  object: z.string(),
+  detail: z.string(),
+  after: z.object({ drives: slice(z.object({ endpoint: z.string(), state: z.string() })) }),
+});
+
+/** healSequenceStatus. `Items` are those that were scanned since the last request. */
+const healStatus = z.object({
+  Summary: z.string(),
+  Detail: z.string().optional(),
+  StartTime: z.string(),
+  Items: slice(item),
+});
+
+/** The error of an object that was deleted during the scan. */
+const DELETED = /^(object|version|file|file version) not found/i;
 
 /** HTTP clients (a daemon has one) with a heal in progress. Two heals would cancel each other at every retry. */
 const healing = new WeakSet<Http>();
 
-/** Heals every object. Only returns if the heal that it started has run to its end; otherwise it throws, and the caller retries. */
-export async function healAll(heal: Heal): Promise<void> {
+/**
+ * Heals every object. Only returns if the heal that it started has run to its end; otherwise it throws, and the caller retries. Returns a
+ * description of the objects that are still incomplete, if there are any.
+ */
+export async function healAll(heal: Heal): Promise<string | undefined> {
   if (healing.has(heal.http)) throw new Error("this daemon is already healing MinIO");
   healing.add(heal.http);
   try {
-    await follow(heal, await start(heal));
+    let [count, example] = [0, ""];
+    await follow(heal, await start(heal), (result) => {
+      const problem = problemOf(result);
+      if (problem !== undefined)
+        [count, example] = [count + 1, `${result.bucket}/${result.object} (${problem})`];
+    });
+    return count === 0 ? undefined : `${count} object(s) could not be healed, such as ${example}`;
   } finally {
     healing.delete(heal.http);
   }
@@ -45,35 +68,48 @@ export async function healAll(heal: Heal): Promise<void> {
 /** Without forceStart, MinIO returns the token of a heal in progress, which may be a dry run, or may have begun while drives were offline. */
 async function start({ root, via }: Heal): Promise<string> {
   const request = { method: "POST", path: `${PATH}?forceStart=true`, body: JSON.stringify(OPTIONS) } as const;
-  return (JSON.parse(await root.call(via, request)) as { clientToken: string }).clientToken;
+  return (await root.json(via, request, z.object({ clientToken: z.string() }))).clientToken;
 }
 
-async function follow({ root, via, signal, onPoll }: Heal, token: string): Promise<void> {
+async function follow(
+  { root, via, signal, onPoll }: Heal,
+  token: string,
+  onItem: (result: z.infer<typeof item>) => void,
+): Promise<void> {
   const request = { method: "POST", path: `${PATH}?clientToken=${encodeURIComponent(token)}` } as const;
   let failure: Error | undefined;
-  let scanned = 0;
+  let [scanned, finished] = [0, 0];
   const pending = async (): Promise<string | undefined> => {
     onPoll?.();
     const response = await root.send(via, request);
-    if (response.status !== 200) {
-      const problem = refusal(via, request, response);
-      if (!SUPERSEDED.includes(problemIn(response.body).code)) throw problem;
-      failure = problem;
+    if (response.status !== 200 && !SUPERSEDED.includes(problemIn(response.body).code))
+      throw refusal(via, request, response);
+    try {
+      const status = parseResponse(via, request, response, healStatus);
+      throwIfFailed(via, status);
+      scanned += status.Items.length;
+      status.Items.forEach(onItem);
+      // A cancelled heal is "finished", too, until MinIO forgets it a second later (stopHealSequence). So the next poll must confirm it.
+      return status.Summary === "finished" && ++finished === 2 ? undefined : status.Summary;
+    } catch (error) {
+      failure = error as Error;
       return undefined;
     }
-    const status = JSON.parse(response.body) as Status;
-    scanned += status.Items?.length ?? 0;
-    if (!["finished", "stopped"].includes(status.Summary)) return status.Summary;
-    failure = failureOf(via, status);
-    return undefined;
   };
-  await until(pending, { what: "heal", deadlineMs: STALLED_MS, mark: () => scanned, everyMs: 2_000, signal });
+  const mark = (): number => scanned + finished;
+  await until(pending, { what: "heal", deadlineMs: STALLED_MS, mark, everyMs: 2_000, signal });
   if (failure) throw failure;
 }
 
+function problemOf({ type, detail, after }: z.infer<typeof item>): string | undefined {
+  if (type !== "object" || DELETED.test(detail)) return undefined;
+  const lacking = after.drives.find(({ state }) => state !== "ok");
+  return detail || (lacking && `${lacking.state} on ${lacking.endpoint}`);
+}
+
 /** MinIO also reports "finished" for a heal that it doesn't know, but then without a start time. */
-function failureOf(via: string, { Summary, Detail, StartTime }: Status): Error | undefined {
-  if (Summary === "stopped") return new Error(`MinIO on ${via}: the heal failed: ${Detail}`);
-  if (!StartTime?.startsWith(NEVER)) return undefined;
-  return new Error(`MinIO on ${via}: the heal was interrupted by a restart, or stopped by an administrator`);
+function throwIfFailed(via: string, { Summary, Detail, StartTime }: z.infer<typeof healStatus>): void {
+  if (Summary === "stopped") throw new Error(`MinIO on ${via}: the heal failed: ${Detail}`);
+  if (Summary === "finished" && StartTime.startsWith(NEVER))
+    throw new Error(`MinIO on ${via}: the heal was interrupted by a restart, or stopped by an administrator`);
 }

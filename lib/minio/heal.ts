@@ -12,7 +12,8 @@ export const REDISCOVERY_S = 35;
 interface HealerOptions {
   /** All nodes, as any of them reports. */
   readonly nodes: () => Promise<MinioNode[]>;
-  readonly heal: (signal: AbortSignal) => Promise<void>;
+  /** Returns a description of the objects that are still incomplete. */
+  readonly heal: (signal: AbortSignal) => Promise<string | undefined>;
   readonly isLeader: () => boolean;
   /** Healing waits while this is true. */
   readonly isPaused?: () => boolean;
@@ -73,10 +74,12 @@ export class Healer {
       for (const peer of back) this.unhealed.delete(peer);
       return `drives of ${back.join(", ")} are back; the leader heals them`;
     }
-    await this.o.heal(signal);
-    this.o.onHeal?.(`drives of ${back.join(", ")} have returned`);
+    // Not retried: another peer may be offline for long, and MinIO's scanner visits these objects again.
+    const incomplete = await this.o.heal(signal);
+    const rest = incomplete === undefined ? "" : `, but ${incomplete}`;
+    this.o.onHeal?.(`drives of ${back.join(", ")} have returned${rest}`);
     for (const peer of back) this.unhealed.delete(peer);
-    return `healed MinIO after ${back.join(", ")} returned`;
+    return `healed MinIO after ${back.join(", ")} returned${rest}`;
   }
 
   private waiting(offline: readonly string[]): string {

@@ -1,41 +1,48 @@
+import { z } from "zod";
 import type { StorageCapacity } from "../api/wire";
+import { slice } from "../cluster/go-json";
 import { hostOf, hostPort, peerOf } from "../cluster/host";
 import { driveDirs, type MinioSpec } from "../cluster/pool";
 import type { PoolSpec } from "../cluster/spec";
 import type { LostDrive } from "../plan/resilience";
 
-/** Part of madmin's InfoMessage (minio/madmin-go v3.0.109 info-commands.go). */
-export interface ServerInfo {
-  readonly backend?: { readonly standardSCParity?: number; readonly totalDrivesPerSet?: readonly number[] };
-  readonly servers?: readonly Server[];
-  /** By number of the pool, and of the erasure set in it. */
-  readonly pools?: Readonly<Record<string, Readonly<Record<string, { readonly usage?: number }>>>>;
-}
-
-interface Server {
-  readonly endpoint: string;
-  readonly uptime?: number;
-  readonly drives?: readonly Drive[];
-}
+/** A number that `omitempty` leaves out when it is 0. */
+const count = z.number().default(0);
 
 /** Part of madmin's Disk, and of its HealingDisk (heal-commands.go). */
-interface Drive {
+const disk = z.object({
   /** E.g. https://peer-1:9000/drives/drive2 */
-  readonly endpoint?: string;
-  readonly state: string;
-  readonly healing?: boolean;
-  readonly heal_info?: {
-    readonly objects_total_size?: number;
-    readonly bytes_done?: number;
-    readonly bytes_skipped?: number;
-    readonly finished?: boolean;
-  };
-  readonly totalspace?: number;
-  readonly usedspace?: number;
-  readonly availspace?: number;
-  readonly pool_index?: number;
-  readonly set_index?: number;
-}
+  endpoint: z.string().optional(),
+  state: z.string().default("unknown"),
+  healing: z.boolean().optional(),
+  heal_info: z
+    .object({
+      objects_total_size: count,
+      bytes_done: count,
+      bytes_skipped: count,
+      finished: z.boolean().optional(),
+    })
+    .optional(),
+  totalspace: count,
+  usedspace: count,
+  availspace: count,
+  pool_index: count,
+  set_index: z.number().optional(),
+});
+
+const server = z.object({ endpoint: z.string().optional(), uptime: count, drives: slice(disk) });
+
+/** Part of madmin's InfoMessage (minio/madmin-go v3.0.109 info-commands.go). A starting node has a zero `backend`, and no `pools`. */
+export const serverInfo = z.object({
+  backend: z.object({ standardSCParity: count, totalDrivesPerSet: slice(z.number()) }).optional(),
+  servers: slice(server),
+  /** By number of the pool, and of the erasure set in it. */
+  pools: z.record(z.string(), z.record(z.string(), z.object({ usage: count }))).default({}),
+});
+
+export type ServerInfo = z.infer<typeof serverInfo>;
+type Server = z.infer<typeof server>;
+type Drive = z.infer<typeof disk>;
 
 export interface MinioNode {
   /** Name of the peer. */
@@ -56,7 +63,7 @@ const OK = "ok";
 export function nodesOf(spec: MinioSpec, info: ServerInfo): MinioNode[] {
   return spec.storage.pools.flatMap((pool, number) =>
     pool.peers.map((peer): MinioNode => {
-      const { drives = [], uptime = 0 } = serverOf(spec, peer, info.servers ?? []) ?? {};
+      const { drives = [], uptime = 0 } = serverOf(spec, peer, info.servers) ?? {};
       const online = drives.filter(({ state }) => state === OK);
       return {
         peer,
@@ -96,22 +103,22 @@ function lostDrives(spec: MinioSpec, pool: number, peer: string, drives: readonl
 /** Undefined if MinIO doesn't know the total. */
 function healedPercent({ heal_info: info }: Drive): number | undefined {
   if (!info?.objects_total_size) return undefined;
-  const done = (info.bytes_done ?? 0) + (info.bytes_skipped ?? 0);
+  const done = info.bytes_done + info.bytes_skipped;
   return Math.min(99, Math.floor((100 * done) / info.objects_total_size));
 }
 
 /** Uses the layout with which MinIO runs: the part of a drive that is for data depends on the erasure sets of its pool. */
 function capacityOf(drives: readonly Drive[], { backend }: ServerInfo): StorageCapacity {
   const { standardSCParity: parity = 0, totalDrivesPerSet: setSizes = [] } = backend ?? {};
-  const forData = ({ totalspace = 0, pool_index: pool = 0 }: Drive): number => {
+  const forData = ({ totalspace, pool_index: pool }: Drive): number => {
     const setSize = setSizes[pool];
     return setSize === undefined ? totalspace : totalspace * ((setSize - parity) / setSize);
   };
   return {
-    raw: total(drives, ({ totalspace = 0 }) => totalspace),
+    raw: total(drives, ({ totalspace }) => totalspace),
     usable: Math.floor(total(drives, forData)),
-    used: total(drives, ({ usedspace = 0 }) => usedspace),
-    available: total(drives, ({ availspace = 0 }) => availspace),
+    used: total(drives, ({ usedspace }) => usedspace),
+    available: total(drives, ({ availspace }) => availspace),
   };
 }
 

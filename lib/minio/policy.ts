@@ -9,6 +9,10 @@ interface Statement {
   readonly Action: readonly string[];
   /** MinIO accepts none for actions of its admin API. */
   readonly Resource?: readonly string[];
+  /** Ours have none of these three, but they change what a statement means (policy.Statement, minio/pkg v3.1.3). */
+  readonly NotAction?: unknown;
+  readonly NotResource?: unknown;
+  readonly Condition?: unknown;
 }
 
 export function policyName(bucket: string): string {
@@ -45,8 +49,8 @@ export function samePolicy(a: Policy, b: Policy): boolean {
 }
 
 function canonical({ Statement }: Policy): string {
-  const statements = Statement.map(({ Effect, Action, Resource = [] }) =>
-    JSON.stringify([Effect, [...Action].sort(), [...Resource].sort()]),
+  const statements = Statement.map(({ Effect, Action, Resource = [], NotAction, NotResource, Condition }) =>
+    JSON.stringify([Effect, [...Action].sort(), [...Resource].sort(), NotAction, NotResource, Condition]),
   );
   return statements.sort().join();
 }

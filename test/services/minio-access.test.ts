@@ -191,8 +191,16 @@ test("a heal repairs objects although an operator's dry run is in progress", asy
     return JSON.parse(again).clientToken === JSON.parse(started).clientToken;
   });
   expect(await minio.on(B, "healed")).not.toContain(object);
-  await access().heal(A, AbortSignal.timeout(120_000));
+  expect(await access().heal(A, AbortSignal.timeout(120_000))).toBeUndefined();
   expect(await minio.on(B, "healed")).toContain(object);
+});
+
+test("a heal names an object that MinIO can't repair, although MinIO reports it as finished", async () => {
+  const [object] = await minio.on(B, "healed");
+  await minio.blockShard(B, "healed", object!);
+  expect(await access().heal(A, AbortSignal.timeout(120_000))).toContain(
+    `1 object(s) could not be healed, such as healed/${object}`,
+  );
 });
 
 test("a daemon runs one heal at a time", async () => {

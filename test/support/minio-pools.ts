@@ -84,6 +84,12 @@ export class MinioPools {
     await docker("exec", this.container(peer), "rm", "-r", `/drives/drive1/${bucket}/${object}`);
   }
 
+  /** Replaces those shards by an empty file, so that MinIO can't write them again. */
+  async blockShard(peer: string, bucket: string, object: string): Promise<void> {
+    await this.loseShard(peer, bucket, object);
+    await docker("exec", this.container(peer), "touch", `/drives/drive1/${bucket}/${object}`);
+  }
+
   private container(peer: string): string {
     return `${this.network}-${peer}`;
   }

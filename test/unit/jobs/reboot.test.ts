@@ -7,6 +7,7 @@ import { NotLeader } from "../../../lib/daemon/store/records";
 import { rebootVm } from "../../../lib/daemon/tasks/vm";
 import { eventually } from "../../support/eventually";
 import { type FakeHost, temporaryDir } from "../daemon/support";
+import { healStatus } from "../minio/support";
 import { formed, sicken } from "./converge-support";
 import { type Peers, TestJob } from "./peers-support";
 
@@ -31,7 +32,7 @@ function minioAnswers(answers: FakeHost["answers"]): void {
     const at = `https://${address}:9000/minio/admin/v3`;
     answers.set(`${at}/info`, { status: 200, body: JSON.stringify({ servers }) });
     answers.set(`${at}/heal/?forceStart=true`, { status: 200, body: JSON.stringify({ clientToken: "t" }) });
-    answers.set(`${at}/heal/?clientToken=t`, { status: 200, body: JSON.stringify({ Summary: "finished" }) });
+    answers.set(`${at}/heal/?clientToken=t`, healStatus("finished"));
   }
 }
 

@@ -5,7 +5,7 @@ import { MemoryLog } from "../daemon/support";
 const CAPACITY = { raw: 4000, usable: 3000, used: 0, available: 4000 };
 
 /** Three nodes whose drives a test can take offline. */
-function pool(leads = true) {
+function pool(leads = true, incomplete?: string) {
   const nodes = new Map(["peer-1", "peer-2", "peer-3"].map((p) => [p, { drivesOnline: 4, uptime: 100 }]));
   const healed: number[] = [];
   let failure: Error | undefined;
@@ -16,6 +16,7 @@ function pool(leads = true) {
     heal: async () => {
       if (failure) throw failure;
       healed.push(healed.length);
+      return incomplete;
     },
     isLeader: () => leads,
     log: new MemoryLog().log,
@@ -71,6 +72,16 @@ test("retries a failed heal at the next check", async () => {
   await expect(later()).rejects.toThrow("not initialized");
   fail(undefined);
   expect(await tick()).toBe("healed MinIO after peer-3 returned");
+  expect(healed).toHaveLength(1);
+});
+
+test("reports objects that could not be healed, and doesn't scan again for them", async () => {
+  const { nodes, healed, tick, later } = pool(true, "2 object(s) could not be healed");
+  await tick();
+  nodes.set("peer-2", { drivesOnline: 4, uptime: 2 });
+  await tick();
+  expect(await later()).toBe("healed MinIO after peer-2 returned, but 2 object(s) could not be healed");
+  await later();
   expect(healed).toHaveLength(1);
 });
 

@@ -94,3 +94,17 @@ test("a peer asks its own MinIO node first, if it has one", () => {
   expect(nearestFirst(SPEC, "peer-2")).toEqual(["peer-2", "peer-3", "peer-1"]);
   expect(nearestFirst(SPEC, "compute")).toEqual(["peer-3", "peer-1", "peer-2"]);
 });
+
+describe("through a node that is still starting", () => {
+  /** madmin.InfoMessage with a zero ErasureBackend, and without pools. */
+  const backend = { backendType: "", standardSCParity: 0, totalSets: null, totalDrivesPerSet: null };
+  const starting = admin({ status: 200, body: JSON.stringify({ ...INFO, mode: "initializing", backend }) });
+
+  test("lists the drives of the other nodes", async () => {
+    expect((await starting.nodes("peer-3")).map(({ drivesOnline }) => drivesOnline)).toEqual([0, 1, 2]);
+  });
+
+  test("doesn't report the pools as empty", async () => {
+    await expect(starting.stored("peer-3")).rejects.toThrow("MinIO on peer-3 reports no usage of pool 1");
+  });
+});

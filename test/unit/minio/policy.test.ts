@@ -45,6 +45,12 @@ test.each([
   ["an action is missing", changed((p) => p.Statement[0]!.Action.pop())],
   ["a denied action is allowed", changed((p) => (p.Statement[2]!.Effect = "Allow"))],
   ["a statement is missing", changed((p) => p.Statement.pop())],
+  [
+    "a statement has a condition",
+    changed((p) =>
+      Object.assign(p.Statement[2]!, { Condition: { Bool: { "aws:SecureTransport": [false] } } }),
+    ),
+  ],
   ["the bucket is different", bucketPolicy("vectors2")],
 ])("policies differ if %s", (_, other) => {
   expect(samePolicy(bucketPolicy("vectors"), other)).toBe(false);

@@ -1,6 +1,7 @@
 import type { ClusterSecrets } from "../../../lib/cluster/secrets";
 import type { PoolSpec } from "../../../lib/cluster/spec";
 import type { MinioSpec } from "../../../lib/cluster/pool";
+import type { HttpAnswer } from "../../../lib/util/http";
 
 export const SECRETS: ClusterSecrets = {
   minioRootUser: "root-of-minio",
@@ -23,4 +24,32 @@ export function specOf(...pools: Pick<PoolSpec, "peers" | "drivesPerPeer">[]): M
     storage,
     ports: { minio: 9000 },
   } as unknown as MinioSpec;
+}
+
+/** A madmin.HealResultItem of an object on two drives. `state` is that of the second one after the heal. */
+export function healItem(object: string, state = "ok", detail = ""): object {
+  const drives = ["ok", state].map((s, i) => ({
+    uuid: "",
+    endpoint: `https://peer-${i + 1}:9000/drive1`,
+    state: s,
+  }));
+  const counts = { resultId: 1, diskCount: 2, setCount: 0, objectSize: 1 };
+  return {
+    type: "object",
+    bucket: "vectors",
+    object,
+    versionId: "null",
+    detail,
+    ...counts,
+    before: { drives },
+    after: { drives },
+  };
+}
+
+/** A response with MinIO's healSequenceStatus. */
+export function healStatus(Summary: string, Items: object[] | null = null, more: object = {}): HttpAnswer {
+  return {
+    status: 200,
+    body: JSON.stringify({ Summary, StartTime: "2026-12-01T10:00:00Z", Settings: {}, Items, ...more }),
+  };
 }

@@ -16,6 +16,8 @@ const HEALTHY_MS = 300_000;
 const RECOVERY_MS = 120_000;
 /** Disks of some TiB take hours. */
 const HEAL_MS = 24 * 3_600_000;
+/** A scan can miss an object because of a lock or a short outage. */
+const HEAL_SCANS = 3;
 
 /** Restores what is missing on all peers at once: nobody can use it now anyway. */
 export const repair: ChangeExecutor = {
@@ -83,6 +85,8 @@ export async function healDrives(ctx: ChangeContext, peers: readonly string[]): 
   if (!hasMinio(params.to)) return;
   const minio = new MinioAdapter(adapters.http, params.to, (await ctx.secretsOf(params.to)).cluster);
   const [via] = nearestFirst(params.to, identity.name);
+  let scans = 0;
+  let incomplete: string | undefined;
   const missing = async (): Promise<string | undefined> => {
     ctx.safePoint();
     const nodes = await minio.nodes(via!);
@@ -91,10 +95,15 @@ export async function healDrives(ctx: ChangeContext, peers: readonly string[]): 
     const started = nodes.filter((n) => n.uptime < REDISCOVERY_S);
     if (started.length > 0)
       return `some nodes of MinIO may not use the drives of ${started.map((n) => n.peer).join(", ")} yet`;
-    await minio.heal(via!, signal, () => ctx.safePoint());
-    return undefined;
+    incomplete = await minio.heal(via!, signal, () => ctx.safePoint());
+    return ++scans < HEAL_SCANS ? incomplete : undefined;
   };
   const what = `the drives of ${peers.join(", ")}, rebuilt by MinIO`;
   await waitFor(ctx, what, missing, { deadlineMs: HEAL_MS, everyMs: 1_000 });
+  if (incomplete !== undefined)
+    throw new Error(
+      `MinIO did not rebuild the drives of ${peers.join(", ")} in ${HEAL_SCANS} scans: ${incomplete}. ` +
+        "Check the drives (milvus-onprem status) and docker logs milvus-minio, repair or delete these objects, and retry",
+    );
   ctx.log(`MinIO has rebuilt the drives of ${peers.join(", ")}`);
 }
