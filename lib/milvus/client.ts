@@ -59,10 +59,10 @@ const TLS = {
   serverName: MILVUS_INTERNAL_NAME,
 };
 
-/** Throws if Milvus reports an error. */
+/** Throws if Milvus reports an error. commonpb.Status has two codes, and `error_code` is deprecated (2.3 to 3.0): both must be zero. */
 export function check(status: ResStatus): void {
-  if (status.error_code === ErrorCode.SUCCESS) return;
-  throw new Error(withoutStackTraces(status.reason ?? "") || `error ${status.code ?? status.error_code}`);
+  if (status.error_code === ErrorCode.SUCCESS && !status.code) return;
+  throw new Error(withoutStackTraces(status.reason ?? "") || `error ${status.code || status.error_code}`);
 }
 
 /** Whether Milvus has refused a password. */

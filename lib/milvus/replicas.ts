@@ -1,5 +1,4 @@
 import {
-  ErrorCode,
   ShowCollectionsType,
   type MilvusClient,
   type ReplicasResponse,
@@ -13,6 +12,8 @@ import { PROBE_DATABASE } from "./probe";
 const AT_ONCE = 16;
 /** gRPC status of a server without databases, or without replicas. */
 const UNIMPLEMENTED = 12;
+/** `Status.code` of a missing collection or database. The proxy sets `error_code` to UnexpectedError (describeCollectionTask, 2.3 to 2.6). */
+const NOT_FOUND: readonly unknown[] = [100, 800];
 const IN_MEMORY: readonly string[] = ["LoadStateLoading", "LoadStateLoaded"];
 
 interface Collection {
@@ -97,7 +98,8 @@ async function isComplete(
     client.describeCollection({ db_name: db, collection_name: name, timeout }),
     replicasById(client, id, timeout),
   ]);
-  if (described.status.error_code !== ErrorCode.SUCCESS || !found) return true;
+  if (NOT_FOUND.includes(described.status.code) || !found) return true;
+  check(described.status);
   return found.replicas.every(({ shard_replicas: shards }) =>
     described.virtual_channel_names.every((channel) =>
       shards.some(

@@ -36,7 +36,7 @@ class FakeClient {
   }
   describeCollection(o: { db_name: string; collection_name: string; timeout: number }): Promise<unknown> {
     const { channels, gone } = this.databases[o.db_name]![o.collection_name]!;
-    const status = gone ? { error_code: "CollectionNotExists", reason: "can't find collection" } : OK;
+    const status = gone ? { error_code: "UnexpectedError", code: 100, reason: "can't find collection" } : OK;
     const collectionID = `${o.db_name}/${o.collection_name}`;
     return this.answer("describeCollection", o, {
       status,
@@ -165,6 +165,12 @@ test.each<[string, unknown, string]>([
     "service is not ready",
   ],
   ["getReplicas", { error_code: "MetaFailed", reason: "" }, "error MetaFailed"],
+  [
+    "describeCollection",
+    { error_code: "NotReadyServe", code: 1, reason: "service not ready" },
+    "service not ready",
+  ],
+  ["showCollections", { error_code: "Success", code: 65535, reason: "" }, "error 65535"],
 ])("throws if %s fails", async (method, error, message) => {
   const client = new FakeClient({ default: { whole } });
   client.errors.set(method, error);
