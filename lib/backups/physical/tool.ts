@@ -126,9 +126,9 @@ export function versionProblem(from: string, to: string): string | undefined {
   return undefined;
 }
 
-/** Reads "v2.4.10" and "2.4.10-dev" alike; undefined for a version without such a number, as builds of a branch have. */
+/** Reads "v2.4.10", "2.4.10-dev" and "pkg/v2.5.5" (milvus-io/milvus#40216) alike; undefined for a version without such a number, as builds of a branch have. */
 function partsOf(version: string): { line: number; patch: number } | undefined {
-  const [, major, minor, patch] = /^v?(\d+)\.(\d+)\.(\d+)/.exec(version) ?? [];
+  const [, major, minor, patch] = /^(?:pkg\/)?v?(\d+)\.(\d+)\.(\d+)/.exec(version) ?? [];
   if (major === undefined) return undefined;
   return { line: Number(major) * 100 + Number(minor), patch: Number(patch) };
 }

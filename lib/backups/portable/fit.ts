@@ -40,7 +40,7 @@ export function fitOf(c: CollectionEntry, version: string): Fit {
     `${fullName(c)}: ${what} needs Milvus ${Math.floor(since / 100)}.${since % 100} or newer, and this is ${version}`;
   const needs = [
     ...c.fields.flatMap(needsOf),
-    ...c.functions.map(({ name }): Need => [`function ${name}`, 205]),
+    ...c.functions.map(({ name, type }): Need => [`function ${name}`, type === "MinHash" ? 300 : 205]),
     ...(c.structs ?? []).map(({ name }): Need => [`array of structs ${name}`, 206]),
   ];
   if (c.fields.filter(({ type }) => isVector(type)).length > 1)

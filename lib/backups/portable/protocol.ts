@@ -17,6 +17,10 @@ function protocol(): Root {
   const schema = copy.nested.milvus.nested.proto.nested.schema.nested;
   Object.assign(schema, { FloatBytes: { fields: { data: { type: "bytes", id: 1 } } } });
   schema.VectorField.fields.float_vector.type = "FloatBytes";
+  // What the SDK's definitions lack, and decoding would drop or return as a number (schemapb of milvus-proto 3.0 and master).
+  Object.assign(schema.FunctionType.values, { MinHash: 4 });
+  Object.assign(schema.StructArrayFieldSchema.fields, { nullable: { type: "bool", id: 6 } });
+  Object.assign(schema.FieldSchema.fields, { element_nullable: { type: "bool", id: 19 } });
   return (root = Root.fromJSON(copy as INamespace));
 }
 

@@ -26,6 +26,7 @@ interface WireField {
   readonly is_partition_key: boolean;
   readonly is_clustering_key?: boolean;
   readonly nullable?: boolean;
+  readonly element_nullable?: boolean;
   readonly is_function_output?: boolean;
   readonly default_value?: Readonly<Record<string, unknown>> | null;
   readonly type_params: Pairs;
@@ -34,7 +35,8 @@ interface WireField {
 interface WireFunction {
   readonly name: string;
   readonly description: string;
-  readonly type: string;
+  /** A number if the protocol definitions have no name for it. */
+  readonly type: string | number;
   readonly input_field_names: string[];
   readonly output_field_names: string[];
   readonly params: Pairs;
@@ -46,7 +48,7 @@ interface WireCollection {
     readonly enable_dynamic_field: boolean;
     readonly fields: WireField[];
     readonly functions?: WireFunction[];
-    readonly struct_array_fields?: (Pick<WireField, "name" | "description" | "type_params"> & {
+    readonly struct_array_fields?: (Pick<WireField, "name" | "description" | "type_params" | "nullable"> & {
       fields: WireField[];
     })[];
   };
@@ -114,11 +116,28 @@ function fieldsOf(full: string, schema: WireCollection["schema"]): FieldEntry[] 
   const fields = [...schema.fields.map(fieldOf), ...members];
   const refused = fields
     .filter((f) => !f.computed && !isCarried(f))
-    .map((f) => `${f.name} (${f.elementType ?? f.type})`);
+    .map((f) => `${f.name} (${f.elementType ?? f.type})`)
+    .concat(unsupportedFeatures(schema));
   if (refused.length === 0) return fields;
   throw new Error(
     `the portable engine can't back up these fields of ${full}: ${refused.join(", ")}. Leave the collection out`,
   );
+}
+
+/** Fields that a restore would create with another schema, or with other values in place of nulls. */
+function unsupportedFeatures({
+  fields,
+  functions = [],
+  struct_array_fields: structs = [],
+}: WireCollection["schema"]): string[] {
+  const all = [...fields, ...structs.flatMap((struct) => struct.fields)];
+  return [
+    ...structs.flatMap(({ name, nullable }) => (nullable ? `${name} (nullable array of structs)` : [])),
+    ...all.flatMap(({ name, element_nullable }) => (element_nullable ? `${name} (nullable elements)` : [])),
+    ...functions.flatMap(({ type, output_field_names: outputs }) =>
+      typeof type === "number" ? `${outputs.join(", ")} (output of a function of type ${type})` : [],
+    ),
+  ];
 }
 
 function fieldOf(f: WireField): FieldEntry {
@@ -158,7 +177,7 @@ function functionOf(f: WireFunction): FunctionEntry {
   return {
     name: f.name,
     description: f.description,
-    type: f.type,
+    type: String(f.type),
     inputs: f.input_field_names,
     outputs: f.output_field_names,
     params: paramsOf(f.params),
