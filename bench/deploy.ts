@@ -110,7 +110,7 @@ async function inLab<T>(
   vms: number,
   work: (centre: DataCentre, daemon: string) => Promise<T>,
 ): Promise<T> {
-  const centre = await dataCentre({ name, vms });
+  const centre = await dataCentre({ name, vms, milvus: ["2.3.5"] });
   try {
     return await work(centre, await pullDaemon(centre));
   } finally {

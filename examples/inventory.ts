@@ -1,5 +1,10 @@
 import { readFileSync } from "node:fs";
-import type { MilvusClusterProps, PeerProps, S3BackupTargetProps } from "cdktf-milvus-onprem";
+import {
+  MilvusVersion,
+  type MilvusClusterProps,
+  type PeerProps,
+  type S3BackupTargetProps,
+} from "cdktf-milvus-onprem";
 
 /** Your VMs. Edit this, or name a file in MILVUS_ONPREM_INVENTORY, as README.md shows. */
 const example: Inventory = {
@@ -11,6 +16,8 @@ interface Inventory {
   /** Login to all VMs. A VM can have its own `ssh` with the properties that are different. */
   readonly ssh: MilvusClusterProps["ssh"];
   readonly vms: readonly PeerProps[];
+  /** Replaces the Milvus version of the example. */
+  readonly version?: string;
   readonly registry?: string;
   readonly images?: MilvusClusterProps["images"];
   readonly deletionProtection?: boolean;
@@ -30,7 +37,8 @@ function textOf(bytes: Buffer): string {
 }
 
 /** Settings that depend on where the cluster runs. */
-export const settings: Omit<MilvusClusterProps, "version"> = {
+export const settings: Partial<MilvusClusterProps> = {
+  ...(inventory.version === undefined ? {} : { version: MilvusVersion.of(inventory.version) }),
   ssh: inventory.ssh,
   registry: inventory.registry,
   images: inventory.images,

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { copyFileSync, chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { buildDaemonImage, Lab, publish, type LabOptions } from "../lab";
+import { pullSelectedMilvus, type PulledMilvus } from "../lab/selected-milvus";
 import { build } from "./build";
 import { bundle } from "./bundle";
 import { ROOT } from "./exec";
@@ -24,14 +25,17 @@ export interface DataCentre {
   envFile: string;
 }
 
+/** Unless `options.milvus` names versions, the inventory has the Milvus that MILVUS_ONPREM_LAB_MILVUS selects, if it is set. */
 export async function dataCentre(options: LabOptions): Promise<DataCentre> {
+  const milvus = options.milvus ? undefined : await pullSelectedMilvus();
   await build();
   const [lab, daemon, terraform] = await Promise.all([
     Lab.up(options),
     buildDaemonImage(DAEMON_PROGRAM),
     terraformEnv(),
   ]);
-  const inventory = writeInventory(lab, await publishDaemon(daemon));
+  if (milvus) await publish(milvus.source, milvus.reference);
+  const inventory = writeInventory(lab, await publishDaemon(daemon), milvus);
   const env = { ...terraform, MILVUS_ONPREM_INVENTORY: inventory };
   const envFile = join(dirname(inventory), "env");
   writeFileSync(
@@ -51,16 +55,25 @@ async function publishDaemon(image: string): Promise<string> {
   return published;
 }
 
+export const inventoryOf = (lab: string): string => join(CACHE, "lab", lab, "inventory.json");
+
+/** The Milvus that was selected for a lab's last deployment, if any. */
+export function selectionOf(lab: string): string | undefined {
+  if (!existsSync(inventoryOf(lab))) return undefined;
+  return (JSON.parse(readFileSync(inventoryOf(lab), "utf8")) as { version?: string }).version;
+}
+
 /** Writes the inventory for programs that deploy to this lab. */
-function writeInventory(lab: Lab, daemon: string): string {
-  const file = join(CACHE, "lab", lab.name, "inventory.json");
+function writeInventory(lab: Lab, daemon: string, milvus?: PulledMilvus): string {
+  const file = inventoryOf(lab.name);
   const at = (image: string): string => `${lab.registry}/${image}`;
   const { user, privateKeyFile } = lab.vm(1);
   const inventory = {
     ssh: { user, privateKeyFile },
     vms: lab.vms.map(({ address, hostKey }) => ({ address, ssh: { hostKey } })),
     registry: lab.registry,
-    images: { daemon: at(daemon), nginx: at("nginx:1.22.1") },
+    version: milvus?.version,
+    images: { daemon: at(daemon), nginx: at("nginx:1.22.1"), milvus: milvus && at(milvus.reference) },
   };
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, JSON.stringify(inventory, null, 2));

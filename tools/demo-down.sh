@@ -3,5 +3,5 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 bash lab/run.sh down --name demo
-rm -rf examples/three-peers/cdktf.out examples/three-peers/terraform.*.tfstate*
+rm -rf examples/{three-peers,woodpecker}/{cdktf.out,terraform.*.tfstate*} .cache/lab/demo/inventory.json
 echo "the demo was removed; images and build caches stay for the next run (delete .cache/ and dist/ to remove them, too)"

@@ -1,34 +1,79 @@
-/** `npm run demo` starts a lab with three VMs, and deploys examples/three-peers to it with `cdktf deploy`. Standard error is the log. */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+/** `npm run demo` starts a lab with three VMs, and deploys an example to it with `cdktf deploy`. Standard error is the log. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { ensureRegistry } from "../lab/registry";
 import { run as captured } from "../lab/run";
-import { dataCentre, type DataCentre } from "./data-centre";
+import {
+  MILVUS_VARIABLE,
+  pullSelectedMilvus,
+  selectedMilvus,
+  type SelectedMilvus,
+} from "../lab/selected-milvus";
+import { familyOf } from "../lib/cluster/version";
+import { dataCentre, inventoryOf, selectionOf, type DataCentre } from "./data-centre";
 import { searchColours } from "./demo-search";
 import { bin, must, ROOT } from "./exec";
 import { stage } from "./stage";
 
-const EXAMPLE = join(ROOT, "examples/three-peers");
-const STACK = join(EXAMPLE, "cdktf.out/stacks/three-peers");
+const NAME = "demo";
 /** Name, health, service, leader and virtual IP. The log has the rest. */
 const STATUS_LINES = 5;
 
 async function main(): Promise<void> {
-  await stage("images (some minutes, the first time)", () => ensureRegistry(["2.3.5"]));
-  const centre = await stage("three VMs", () => dataCentre({ name: "demo" }));
+  const selected = selectedMilvus();
+  requireSameMilvus(selected);
+  const milvus = selected
+    ? `Milvus ${selected.version} from the image ${selected.source}`
+    : `Milvus v2.3.5 (${MILVUS_VARIABLE} selects another official image)`;
+  console.log(`The demo runs ${milvus}.`);
+  await stage("images (some minutes, the first time)", async () => {
+    await pullSelectedMilvus();
+    await ensureRegistry(["2.3.5"]);
+  });
+  const centre = await stage("three VMs", () => dataCentre({ name: NAME }));
   addVirtualIp(centre);
-  const env = { ...centre.env, CI: "1" }; // plain lines instead of a spinner
-  // If the stand-in for hashicorp/null was rebuilt, Terraform would refuse its old hash.
-  rmSync(join(STACK, ".terraform.lock.hcl"), { force: true });
-  await stage("cdktf deploy: from TypeScript to a running cluster", () =>
-    must(bin("cdktf"), ["deploy", "--auto-approve"], { cwd: EXAMPLE, env, toStderr: true }),
-  );
-  const output = (name: string): Promise<string> =>
-    captured("terraform", ["output", "-raw", name], { cwd: STACK, env });
-  const [endpoint, password] = await Promise.all([output("endpoint"), output("rootPassword")]);
+  const example =
+    selected && familyOf(selected.version).defaultQueue === "woodpecker" ? "woodpecker" : "three-peers";
+  const { endpoints, password } = await deploy(centre, example);
   await status(centre);
-  console.log(`\nA search through ${endpoint}, ${await searchColours(endpoint, password)}`);
-  console.log(howToGoOn(centre, endpoint));
+  console.log(`\nA search through ${endpoints[0]}, ${await searchColours(endpoints[0]!, password)}`);
+  console.log(howToGoOn(centre, example, endpoints));
+}
+
+/** Otherwise the deployment would upgrade or downgrade the earlier cluster, or find its VMs in use. */
+function requireSameMilvus(selected?: SelectedMilvus): void {
+  const earlier = selectionOf(NAME);
+  if (!existsSync(inventoryOf(NAME)) || earlier === selected?.version) return;
+  const setting = earlier ? `${MILVUS_VARIABLE}=${earlier}` : `${MILVUS_VARIABLE} unset`;
+  throw new Error(`the last demo was started with ${setting}: remove it first with "npm run demo:down"`);
+}
+
+const stackOf = (example: string): string => `examples/${example}/cdktf.out/stacks/${example}`;
+
+async function deploy(
+  centre: DataCentre,
+  example: string,
+): Promise<{ endpoints: string[]; password: string }> {
+  const env = { ...centre.env, CI: "1" }; // plain lines instead of a spinner
+  const stack = join(ROOT, stackOf(example));
+  // If the stand-in for hashicorp/null was rebuilt, Terraform would refuse its old hash.
+  rmSync(join(stack, ".terraform.lock.hcl"), { force: true });
+  await stage("cdktf deploy: from TypeScript to a running cluster", () =>
+    must(bin("cdktf"), ["deploy", "--auto-approve"], {
+      cwd: join(ROOT, "examples", example),
+      env,
+      toStderr: true,
+    }),
+  );
+  const { endpoint, endpoints, rootPassword } = JSON.parse(
+    await captured("terraform", ["output", "-json"], { cwd: stack, env }),
+  ) as {
+    /** The virtual IP, which only three-peers has. */
+    endpoint?: { value: string };
+    endpoints: { value: string[] };
+    rootPassword: { value: string };
+  };
+  return { endpoints: endpoint ? [endpoint.value] : endpoints.value, password: rootPassword.value };
 }
 
 /** VMs of a lab begin at .11. */
@@ -56,13 +101,13 @@ async function status({ lab }: DataCentre): Promise<void> {
   console.log(`\n${text.split("\n").slice(0, STATUS_LINES).join("\n")}`);
 }
 
-const howToGoOn = ({ envFile }: DataCentre, endpoint: string): string => `
-The cluster runs. Clients connect to its virtual IP, ${endpoint},
-as "root"; its password: terraform -chdir=examples/three-peers/cdktf.out/stacks/three-peers output -raw rootPassword
+const howToGoOn = ({ envFile }: DataCentre, example: string, endpoints: string[]): string => `
+The cluster runs. Clients connect to ${endpoints.length === 1 ? "its virtual IP," : "any of"} ${endpoints.join(", ")},
+as "root"; its password: terraform -chdir=${stackOf(example)} output -raw rootPassword
 
   npm run lab -- ssh 1                    a shell on the first VM; then: milvus-onprem status, milvus-onprem smoke
   npm run lab -- kill 1                   cut its power; "npm run lab -- start 1" brings it back
-  . ${relative(ROOT, envFile)} && cd examples/three-peers && npx cdktf diff
+  . ${relative(ROOT, envFile)} && cd examples/${example} && npx cdktf diff
                                           no changes; edit main.ts and look again
   npm run demo:down                       remove the VMs, and the cluster with them`;
 

@@ -8,6 +8,7 @@ import { cpus } from "node:os";
 import { join } from "node:path";
 import { Lab } from "../lab";
 import { ensureRegistry } from "../lab/registry";
+import { pullSelectedMilvus } from "../lab/selected-milvus";
 import { pythonWithPymilvus } from "../test/support/pymilvus";
 import { SHARED } from "../test/support/shared-lab";
 import { bin, run, ROOT } from "./exec";
@@ -180,6 +181,9 @@ async function main(): Promise<void> {
   const only = flag("only")?.split(",");
   const long = process.argv.includes("--long");
   const lab = process.argv.includes("--lab");
+  // Before the first test, because every lab test would fail without it.
+  const milvus = await pullSelectedMilvus();
+  if (milvus) console.log(`lab tests run ${milvus.source}, unless they need a specific version`);
   const totals: Totals[] = [];
   totals.push(await check("build", bin("tsx"), ["tools/build.ts"]));
   if (!only && !lab) {

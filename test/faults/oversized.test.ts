@@ -21,14 +21,17 @@ afterAll(async () => {
 });
 
 rarely("Milvus rejects it with its own error, and nothing restarts", async () => {
-  cluster = await sharedCluster((lab) => ({
-    virtualIp: `${virtualIpOf(lab)}/24`,
-    cluster: {
-      resources: { query: { memoryMb: 256 } },
-      // One segment, and an error after 20 s instead of 10 minutes.
-      config: { "dataCoord.segment.sealProportion": 1, "queryCoord.loadTimeoutSeconds": 20 },
-    },
-  }));
+  cluster = await sharedCluster(
+    (lab) => ({
+      virtualIp: `${virtualIpOf(lab)}/24`,
+      cluster: {
+        resources: { query: { memoryMb: 256 } },
+        // One segment, and an error after 20 s instead of 10 minutes.
+        config: { "dataCoord.segment.sealProportion": 1, "queryCoord.loadTimeoutSeconds": 20 },
+      },
+    }),
+    "2.3.5",
+  );
   const { lab, deployment } = cluster;
   milvus = await openMilvus(`${lab.vm(1).address}:19537`, await rootPassword(deployment), {
     connectMs: 120_000,

@@ -17,7 +17,7 @@ let lab: Lab;
 let since: string;
 
 beforeAll(async () => {
-  cluster = await withVirtualIp();
+  cluster = await withVirtualIp("2.3.5");
   ({ lab } = cluster);
 });
 beforeEach(() => void (since = new Date().toISOString()));

@@ -34,7 +34,7 @@ let found: Record<string, Found>;
 
 beforeAll(async () => {
   // Without the firewall, so that only the credentials protect the ports.
-  const shared = await sharedCluster({ cluster: { security: { internalPorts: "open" } } });
+  const shared = await sharedCluster({ cluster: { security: { internalPorts: "open" } } }, "2.3.5");
   ({ lab } = shared);
   const { caPem, shown } = await credentials(shared);
   const daemon = new Daemons(lab, shared.deployment).of(lab.vm(1));

@@ -38,7 +38,7 @@ beforeAll(async () => {
   const centre = await dataCentre({
     name: "by-hand",
     vms: 4,
-    milvus: long ? ["2.3.5", "2.3.4"] : undefined,
+    milvus: long ? ["2.3.5", "2.3.4"] : ["2.3.5"],
   });
   lab = centre.lab;
   ({ images } = JSON.parse(readFileSync(centre.inventory, "utf8")) as { images: typeof images });

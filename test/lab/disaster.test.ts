@@ -91,7 +91,7 @@ const clientOf = (): Promise<MilvusClient> => openMilvus(endpoint, password);
 describe("all VMs are gone", () => {
   beforeAll(async () => {
     await Lab.remove("disaster"); // from an interrupted run
-    centre = await dataCentre({ name: "disaster", vms: 4 });
+    centre = await dataCentre({ name: "disaster", vms: 4, milvus: ["2.3.5"] });
     endpoint = `${centre.lab.vm(1).address}:19537`;
     outside = await outsideMinio(centre.lab, centre.lab.vm(4));
     await ownerOf(outside).makeBucket(BUCKET);

@@ -39,7 +39,7 @@ if (!isThere)
   beforeAll(async () => {
     await Lab.remove(NAME); // from an interrupted run
     const released = await release(SECOND_RELEASE);
-    const centre = await dataCentre({ name: NAME });
+    const centre = await dataCentre({ name: NAME, milvus: ["2.3.5"] });
     ({ lab } = centre);
     const { images } = JSON.parse(readFileSync(centre.inventory, "utf8")) as { images: object };
     const daemon = await buildDaemonImage(join(released, "dist/milvus-onprem"), "milvus-onprem:0.2.0");

@@ -3,14 +3,16 @@
  * its mirror of Docker Hub, which has images with the same names.
  */
 import { spawn, type ChildProcess } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Lab } from "../../lab";
 import { imageOf } from "../../lab/build";
 import { DAEMON_BASES, servicesWith } from "../../lab/images/catalogue";
-import { publish } from "../../lab/registry";
+import { FROM_HOST, publish } from "../../lab/registry";
 import { docker, run } from "../../lab/run";
+import { MILVUS_VARIABLE } from "../../lab/selected-milvus";
+import { dataCentre } from "../../tools/data-centre";
 import { publishBases } from "../support/base-images";
 import { eventually } from "../support/eventually";
 import { onPeer } from "../support/peers";
@@ -47,6 +49,52 @@ afterAll(async () => {
   tunnel?.kill();
   rmSync(dir, { recursive: true, force: true });
   await lab?.down();
+});
+
+describe(MILVUS_VARIABLE, () => {
+  const SOURCE = "upstream/milvus:v2.6.27";
+  const [PRESENT, ABSENT] = [`${FROM_HOST}/${SOURCE}`, `${FROM_HOST}/absent/milvus:v2.6.27`];
+  const before = process.env[MILVUS_VARIABLE] ?? "";
+  const idOf = (image: string): Promise<string> => docker("image", "inspect", "--format", "{{.Id}}", image);
+
+  async function inventory(
+    variable: string,
+    milvus?: ["2.3.5"],
+  ): Promise<{ version?: string; images: { milvus?: string } }> {
+    process.env[MILVUS_VARIABLE] = variable;
+    return JSON.parse(readFileSync((await dataCentre({ name: NAME, vms: 1, milvus })).inventory, "utf8"));
+  }
+
+  beforeAll(async () => {
+    await run("docker", ["import", "--message", "upstream", "-", "lab/upstream-milvus"], {
+      input: EMPTY_ARCHIVE,
+    });
+    await publish("lab/upstream-milvus", SOURCE);
+    // Another image is cached under both names.
+    for (const name of [PRESENT, ABSENT]) await docker("tag", "lab/hello-world", name);
+  });
+
+  afterAll(async () => {
+    process.env[MILVUS_VARIABLE] = before;
+    await docker("rmi", PRESENT, ABSENT, "lab/upstream-milvus");
+  });
+
+  test("gives VMs the pulled image, under a name that no stand-in has", async () => {
+    const { version, images } = await inventory(PRESENT);
+    expect(version).toBe("v2.6.27");
+    expect(images.milvus).not.toContain("milvusdb/milvus");
+    const pull = `docker pull --quiet ${images.milvus} >/dev/null && docker image inspect --format '{{.Id}}' ${images.milvus}`;
+    expect((await onPeer(lab, 1, pull)).trim()).toBe(await idOf("lab/upstream-milvus"));
+  });
+
+  test("fails if the image can't be pulled, even if one is cached under its name", async () => {
+    await expect(inventory(ABSENT)).rejects.toThrow(`selects ${ABSENT}, which can't be pulled`);
+  });
+
+  test("is ignored by a test that names its own version", async () => {
+    const { version, images } = await inventory(ABSENT, ["2.3.5"]);
+    expect([version, images.milvus]).toEqual([undefined, undefined]);
+  });
 });
 
 test("pulls official images, and tags them with the lab's own names", async () => {

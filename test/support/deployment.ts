@@ -156,12 +156,20 @@ export class Deployment {
     }: Variation,
   ): void {
     const { lab, inventory } = this.centre;
-    const { registry, images } = JSON.parse(readFileSync(inventory, "utf8")) as {
+    const found = JSON.parse(readFileSync(inventory, "utf8")) as {
       registry: string;
-      images: object;
+      version?: string;
+      images: { milvus?: string };
     };
-    const version = MilvusVersion.of("v2.3.5");
-    const cluster = new MilvusCluster(stack, "vectors", { version, registry, images, ...props });
+    const version = MilvusVersion.of(found.version ?? "v2.3.5");
+    // Without its image, a selected version would get the stand-in.
+    const images = { milvus: found.images.milvus, ...(props?.images ?? found.images) };
+    const cluster = new MilvusCluster(stack, "vectors", {
+      version,
+      registry: found.registry,
+      ...props,
+      images,
+    });
     const members = vms.map((number) => {
       const vm = lab.vm(number);
       const name = `peer-${number}`;

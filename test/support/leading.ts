@@ -10,7 +10,8 @@ export async function leadOn(lab: Lab, vm: Vm): Promise<void> {
   const others = lab.vms.filter(({ index }) => index !== vm.index);
   // Stopped, not killed: the watchdog would restart killed ones, and one of them could become the leader again.
   await Promise.all(others.map(({ index }) => onPeer(lab, index, `${COORDINATORS} stop --time 1`)));
-  const active = "milvus-onprem ps --output json | grep -q 'active: rootcoord, datacoord, querycoord'";
+  const active =
+    "milvus-onprem ps --output json | grep -Eq 'active: (rootcoord, datacoord, querycoord|mixcoord)'";
   await eventually(`all coordinators active on ${vm.name}`, 60_000, () => succeeds(lab, vm, active));
   await Promise.all(others.map(({ index }) => onPeer(lab, index, `${COORDINATORS} start`)));
   const own = await onPeer(lab, vm.index, "docker exec milvus-etcd etcdctl endpoint status -w json");

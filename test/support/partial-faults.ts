@@ -3,8 +3,8 @@ import { onPeer, rootPassword, untilHealthy } from "./peers";
 import { Probe } from "./probe";
 import { type SharedCluster, sharedCluster, virtualIpOf } from "./shared-cluster";
 
-export const withVirtualIp = (): Promise<SharedCluster> =>
-  sharedCluster((lab) => ({ virtualIp: `${virtualIpOf(lab)}/24` }));
+export const withVirtualIp = (milvus?: "2.3.5"): Promise<SharedCluster> =>
+  sharedCluster((lab) => ({ virtualIp: `${virtualIpOf(lab)}/24` }), milvus);
 
 /** Clients of the virtual IP, and of some VMs' load balancers. */
 export async function clientsOf({ lab, deployment }: SharedCluster, vms: readonly Vm[]): Promise<Probe> {
