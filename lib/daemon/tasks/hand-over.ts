@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { drainTimeouts } from "../../cluster/drain";
+import { slice } from "../../cluster/go-json";
 import { hostPort, ownFirst, peerOf } from "../../cluster/host";
 import { peersWith, roleOf } from "../../cluster/roles";
 import type { ClusterSpec } from "../../cluster/spec";
@@ -16,12 +17,6 @@ const API = "/management/querycoord";
 const QUERY_NODE = "querynode";
 const CALL_MS = 10_000;
 
-/** Go encodes an empty slice as [] or null, or omits it (Milvus 2.6.22 internal/proxy/management.go). */
-const slice = <T extends z.ZodType>(item: T) =>
-  z
-    .array(item)
-    .nullish()
-    .transform((items) => items ?? []);
 const nodeList = z.object({
   nodeInfos: slice(z.object({ ID: z.number(), address: z.string(), state: z.string() })),
 });
