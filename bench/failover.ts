@@ -1,16 +1,20 @@
 /**
- * How long clients wait after each fault: `npx tsx bench/failover.ts [PATTERN]`. Exits with 1 if a target is missed. It uses the tests'
- * shared cluster, and leaves it running.
+ * Downtime after each fault, measured with the workload of `milvus-onprem failover-test`: `npx tsx bench/failover.ts [PATTERN]`. Exits
+ * with 1 if a target is missed. It uses the tests' shared cluster, and leaves it running.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab, Vm } from "../lab";
-import { clientsOf, hang, withVirtualIp } from "../test/support/partial-faults";
-import { onPeer, untilHealthy } from "../test/support/peers";
-import type { SharedCluster } from "../test/support/shared-cluster";
+import { MilvusAdapter } from "../lib/milvus/adapter";
+import type { MilvusSession } from "../lib/milvus/interface";
+import { createCollection, dropCollection, missingRows, Workload } from "../lib/milvus/workload";
+import { hang, withVirtualIp } from "../test/support/partial-faults";
+import { onPeer, rootPassword, untilHealthy } from "../test/support/peers";
+import { type SharedCluster, virtualIpOf } from "../test/support/shared-cluster";
 import { median } from "./report";
 
 /** Longer than a session lasts, so that late effects count too. */
 const FAULT_MS = 20_000;
+const COLLECTION = "failover_benchmark";
 
 interface Fault {
   readonly name: string;
@@ -71,19 +75,28 @@ function faultsOf(lab: Lab): Fault[] {
 
 /** The longest time without a read or write, for any client. */
 async function downtimeMs(cluster: SharedCluster, { begin, without }: Fault, run: number): Promise<number> {
-  const { lab } = cluster;
-  const clients = await clientsOf(
-    cluster,
-    lab.vms.filter((vm) => vm !== without?.(run)),
-  );
+  const { lab, deployment } = cluster;
+  const hosts = [...lab.vms.filter((vm) => vm !== without?.(run)).map((vm) => vm.address), virtualIpOf(lab)];
+  const addresses = hosts.map((host) => `${host}:19537`);
+  const [milvus, password] = [new MilvusAdapter(), await rootPassword(deployment)];
+  const withSession = async <T>(work: (s: MilvusSession) => Promise<T>): Promise<T> => {
+    const session = await milvus.session(addresses[0]!, password);
+    return work(session).finally(() => session.close());
+  };
+  await withSession((s) => createCollection(s, COLLECTION, 1));
+  const workload = new Workload({ milvus, addresses, password, collection: COLLECTION });
+  await workload.untilServing(120_000);
+  workload.resetDowntime();
   const end = await begin(run);
   await sleep(FAULT_MS);
-  await clients.settled(3, 90_000).catch(() => undefined);
-  const ms = Math.max(clients.longestGapMs("read"), clients.longestGapMs("write"));
+  await workload.untilServing(90_000).catch(() => undefined);
+  const ms = Math.max(workload.downtimeMs("read"), workload.downtimeMs("write"));
   await end();
   await untilHealthy(lab, lab.vm(2));
-  const lost = await clients.stop();
-  if (lost.length > 0) throw new Error(`${lost.length} acknowledged rows are lost`);
+  await workload.stop();
+  const lost = await withSession((s) => missingRows(s, COLLECTION, workload.acknowledged));
+  if (lost > 0) throw new Error(`${lost} acknowledged rows are lost`);
+  await withSession((s) => dropCollection(s, COLLECTION));
   return ms;
 }
 
