@@ -67,7 +67,7 @@ export class Runner {
     try {
       await this.claim();
       this.record.startBeating();
-      await this.end(await this.outcome());
+      await this.end(await this.cleanUp(await this.outcome()));
     } catch (error) {
       this.o.log.warn(
         { job: id },
@@ -133,6 +133,21 @@ export class Runner {
       if (this.isLeft(error)) throw error;
       if (this.stop.signal.aborted) return { state: "cancelled" };
       return { state: "failed", error: this.clean(messageOf(error)) };
+    }
+  }
+
+  /** A failed cleanup fails the job. Throws if the job must be left to the next leader. */
+  private async cleanUp(outcome: Partial<Job>): Promise<Partial<Job>> {
+    // One crash more than the steps may have means that the cleanup itself crashes.
+    if (!this.type?.cleanUp || this.o.daemonCrashes.length > MAX_CRASHES) return outcome;
+    try {
+      const ctx = this.context(this.record.job.params, this.left.signal);
+      await this.type.cleanUp({ ...ctx, safePoint: () => undefined });
+      return outcome;
+    } catch (error) {
+      if (this.isLeft(error)) throw error;
+      const errors = [outcome.error, `cleanup: ${this.clean(messageOf(error))}`];
+      return { state: "failed", error: errors.filter(Boolean).join("; ") };
     }
   }
 
@@ -237,17 +252,17 @@ export class Runner {
     return { steps, progress: Math.max(this.record.job.progress, progressOf(steps, this.part)) };
   }
 
-  private context(params: unknown): JobContext {
+  private context(params: unknown, signal = this.stop.signal): JobContext {
     const { record } = this;
     const { spec, records, environment } = this.o;
     return {
       ...environment,
-      tasks: tasksUntil(this.stop.signal, environment.tasks),
+      tasks: tasksUntil(signal, environment.tasks),
       jobId: record.job.id,
       params,
       spec,
       records,
-      signal: this.stop.signal,
+      signal,
       get result() {
         return record.job.result ?? {};
       },

@@ -19,6 +19,8 @@ export interface JobType<P = unknown> {
   /** More locks, for a job that also does the work of other jobs. */
   alsoLocks?(params: P): readonly JobLock[];
   steps(params: P, spec: ClusterSpec): readonly JobStep<P>[];
+  /** Runs before the job ends, also after a failure or a cancellation, and can't be cancelled. The next leader may repeat it. */
+  cleanUp?(ctx: JobContext<P>): Promise<void>;
 }
 
 export interface JobStep<P = unknown> {
