@@ -50,6 +50,7 @@ const SHARING = [
   "test/faults/oversized",
   "test/faults/control",
   "test/faults/root-password",
+  "test/faults/failover-test",
   "test/lab/drives",
   "test/lab/firewall",
   // Must be last: for a minute after it, daemons answer 429 instead of 401.
@@ -71,6 +72,7 @@ const RARE = [
   "test/faults/oversized",
   "test/faults/control",
   "test/faults/root-password",
+  "test/faults/failover-test",
   "test/lab/change",
   "test/lab/election",
   "test/lab/no-registry",

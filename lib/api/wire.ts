@@ -396,6 +396,23 @@ export interface SmokeResult {
   checks: { name: string; ok: boolean; ms: number; detail?: string }[];
 }
 
+/** One of `faults` in the result of a `failover-test` job. */
+export interface FaultResult {
+  fault: "kill-coordinator" | "isolate";
+  peer: string;
+  /** The peer runs the only Pulsar broker, so the cluster needn't serve without it. */
+  outageExpected: boolean;
+  /** The longest time between two successful calls of one client. Unless the cluster has recovered, it is a lower bound. */
+  downtimeMs: { reads: number; writes: number };
+  recovered: boolean;
+  /** Since the test began. */
+  acknowledgedRows: number;
+  /** Absent if they couldn't be checked. */
+  missingRows?: number;
+  /** Why the test has failed at this fault. */
+  error?: string;
+}
+
 /** queued → running → succeeded | failed | cancelled. If the leader dies, a job stays "running", and the next leader continues it. */
 export type JobState = "queued" | "running" | "succeeded" | "failed" | "cancelled";
 

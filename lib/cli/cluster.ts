@@ -51,9 +51,12 @@ export class Cluster {
   }
 
   /** Every line of a job's log once, through whichever peers answer meanwhile; returns the job once it has ended. */
-  jobLog(id: string, o: { after?: number; signal?: AbortSignal } = {}): AsyncGenerator<JobLogLine, Job> {
+  jobLog(
+    id: string,
+    o: { after?: number; signal?: AbortSignal; tries?: number } = {},
+  ): AsyncGenerator<JobLogLine, Job> {
     const open = (seen: number) => this.ask((client) => client.openJobLog(id, seen, o.signal));
-    return followJobLog({ open, signal: o.signal }, o.after);
+    return followJobLog({ open, signal: o.signal, tries: o.tries }, o.after);
   }
 
   private async askInTurn<T>(question: (client: DaemonClient) => Promise<T>): Promise<T> {

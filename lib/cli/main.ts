@@ -10,6 +10,7 @@ import { addCreateBackup } from "./commands/create-backup";
 import { addElsewhere } from "./commands/elsewhere";
 import { addEvents } from "./commands/events";
 import { addExportBackup } from "./commands/export-backup";
+import { addFailoverTest } from "./commands/failover-test";
 import { addImportBackup } from "./commands/import-backup";
 import { addInit } from "./commands/init";
 import { addInstall } from "./commands/install";
@@ -59,6 +60,7 @@ const COMMANDS = [
   addStatus,
   addWait,
   addSmoke,
+  addFailoverTest,
   addUrls,
   addPs,
   addLogs,

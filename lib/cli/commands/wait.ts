@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
 import { DaemonError, DaemonUnreachableError } from "../../api/client";
 import type { Job, StatusReply } from "../../api/wire";
+import { unhealthyComponents } from "../../daemon/status/health";
 import { seconds } from "../arguments";
 import type { Cluster } from "../cluster";
 import { clusterCommand } from "../cluster-command";
@@ -82,15 +83,10 @@ const MISSING: Readonly<Record<Exclude<Goal, "job">, (status: StatusReply) => st
 };
 
 function sick(status: StatusReply): string {
-  const { waitingFor, peers } = status;
+  const { waitingFor } = status;
   if (waitingFor !== undefined) return `: ${waitingFor}`;
-  const components = peers.flatMap(({ name, reachable, components }) =>
-    reachable
-      ? components.filter((c) => c.health !== "healthy").map((c) => `${c.name} on ${name} is ${c.health}`)
-      : [`${name} is unreachable`],
-  );
   const service = isServed(status) ? undefined : serviceText(status);
-  const found = [...(service === undefined ? [] : [service]), ...components];
+  const found = [...(service === undefined ? [] : [service]), ...unhealthyComponents(status)];
   return found.length === 0 ? "" : `: ${found.join(", ")}`;
 }
 

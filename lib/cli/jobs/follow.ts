@@ -7,6 +7,10 @@ import { colours } from "../style";
 export interface FollowOptions {
   /** Print no log lines, because a program reads the output. */
   readonly quiet: boolean;
+  /** Consecutive attempts to read the log that may fail, a second apart. @default 20 */
+  readonly tries?: number;
+  /** Handles the first Ctrl-C. @default - stop watching */
+  readonly onInterrupt?: () => void;
 }
 
 const LOOK_MS = 1_000;
@@ -19,14 +23,15 @@ export class StoppedWatching extends Error {
 }
 
 /** Shows a job's log and progress on standard error until it has ended. Ctrl-C throws StoppedWatching. */
-export async function followJob(cluster: Cluster, job: Job, { quiet }: FollowOptions): Promise<Job> {
+export async function followJob(cluster: Cluster, job: Job, o: FollowOptions): Promise<Job> {
+  const { quiet, tries } = o;
   const stop = new AbortController();
-  const interrupt = (): void => stop.abort();
+  const interrupt = o.onInterrupt ?? ((): void => stop.abort());
   process.once("SIGINT", interrupt);
   const line = new ProgressLine();
   const looking = line.shown && !quiet ? watch(cluster, job, line) : undefined;
   try {
-    const log = cluster.jobLog(job.id, { signal: stop.signal });
+    const log = cluster.jobLog(job.id, { signal: stop.signal, tries });
     for (;;) {
       const next = await log.next();
       if (next.done) return next.value;

@@ -19,6 +19,8 @@ export interface JobCommand<O> {
   request(o: O, ...args: (string | undefined)[]): Omit<JobRequest, "idempotencyKey">;
   /** Asks for confirmation; throws if the answer is no. */
   confirm?(asked: Asked<O>, ...args: (string | undefined)[]): Promise<void>;
+  /** Waits for the job's end. @default - shows its log until then, or until Ctrl-C */
+  follow?(asked: Asked<O>, job: Job): Promise<Job>;
   /** The result as text. How the job ended is always shown. */
   text?(job: Job): string | undefined;
   /** The result for --output json. @default - the job */
@@ -33,7 +35,8 @@ export function jobCommand<O = object>(command: Command, job: JobCommand<O & Job
     await job.confirm?.({ cluster, o }, ...args);
     const submitted = await submit(cluster, request);
     if (o.detach) return announce(submitted, o.output);
-    const ended = await followJob(cluster, submitted, { quiet: o.output === "json" });
+    const ended = await (job.follow?.({ cluster, o }, submitted) ??
+      followJob(cluster, submitted, { quiet: o.output === "json" }));
     print(o.output, job.json?.(ended) ?? ended, () => endText(ended, job.text?.(ended)));
     return exitOf(ended);
   });

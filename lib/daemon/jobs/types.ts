@@ -7,6 +7,7 @@ import { deleteBackup } from "./types/backups/delete";
 import { drillBackup } from "./types/backups/drill";
 import { restoreBackup } from "./types/backups/restore";
 import { verifyBackup } from "./types/backups/verify";
+import { failoverTest } from "./types/failover-test";
 import { maintenance } from "./types/maintenance";
 import { reboot } from "./types/reboot";
 import { rotateToken } from "./types/rotate-token";
@@ -35,6 +36,7 @@ export const JOB_TYPES: JobTypes = jobTypes([
   jobType(createBackup),
   jobType(deleteBackup),
   jobType(drillBackup),
+  jobType(failoverTest),
   jobType(maintenance),
   jobType(reboot),
   jobType(restoreBackup),

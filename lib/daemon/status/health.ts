@@ -27,6 +27,15 @@ export function clusterHealth(
   return isProven && !brokenLinks && !outOfService && peers.every(isHealthy) ? "ok" : "degraded";
 }
 
+/** For example "peer-2 is unreachable", "proxy on peer-1 is stopped". */
+export function unhealthyComponents({ peers }: StatusReply): string[] {
+  return peers.flatMap(({ name, reachable, components }) =>
+    reachable
+      ? components.filter((c) => c.health !== "healthy").map((c) => `${c.name} on ${name} is ${c.health}`)
+      : [`${name} is unreachable`],
+  );
+}
+
 /** Judges by the containers alone: Milvus needs a quorum of etcd, and a proxy. */
 function shouldServe(spec: ClusterSpec, peers: readonly PeerStatus[]): boolean {
   const proxies = healthy(peers, "proxy") + healthy(peers, "standalone");

@@ -3,6 +3,7 @@ import { cleanUp } from "./clean-up";
 import * as containers from "./containers";
 import * as credentials from "./credentials";
 import * as etcd from "./etcd";
+import * as faults from "./faults";
 import * as pulsar from "./pulsar";
 import type { PeerTask } from "./task";
 import * as vm from "./vm";
@@ -42,6 +43,9 @@ const TASKS = [
   etcd.lookForEtcdData,
   etcd.reportEtcdLog,
   etcd.forgetEtcd,
+  faults.isolatePeer,
+  faults.removeIsolation,
+  faults.killCoordinator,
 ] as unknown as PeerTask[];
 
 /** All tasks that a peer can do for a job, by name. */

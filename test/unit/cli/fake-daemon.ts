@@ -73,6 +73,10 @@ export class FakeDaemon {
     return this.requests.filter((r) => r.what === what);
   }
 
+  disconnect(): void {
+    this.server.closeAllConnections();
+  }
+
   async stop(): Promise<void> {
     if (!this.server.listening) return;
     const closed = new Promise((resolve) => this.server.close(resolve));
