@@ -148,10 +148,17 @@ export async function dropCollection(s: MilvusSession, name: string): Promise<vo
 export async function missingRows(s: MilvusSession, name: string, rows: readonly IdRange[]): Promise<number> {
   const ids = rows.flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => first + i));
   let missing = 0;
-  for (let at = 0; at < ids.length; at += IDS_PER_QUERY) {
-    const batch = ids.slice(at, at + IDS_PER_QUERY);
-    const found = new Set(await s.query(name, batch));
-    missing += batch.filter((id) => !found.has(id)).length;
-  }
+  for (let at = 0; at < ids.length; at += IDS_PER_QUERY)
+    missing += await countAbsent(s, name, ids.slice(at, at + IDS_PER_QUERY));
   return missing;
+}
+
+/**
+ * A retried insert may be stored twice. Milvus 2.3.5 then cuts a row off the result, because it limits a growing segment's matches to its
+ * number of distinct keys (internal/core/src/segcore/InsertRecord.h, find_first). So only an empty result proves that rows are absent.
+ */
+async function countAbsent(s: MilvusSession, name: string, ids: readonly number[]): Promise<number> {
+  const found = new Set(await s.query(name, ids));
+  const rest = ids.filter((id) => !found.has(id));
+  return rest.length === 0 || rest.length === ids.length ? rest.length : countAbsent(s, name, rest);
 }

@@ -60,3 +60,9 @@ test("finds missing rows among the acknowledged ones, and expects no row of a fa
   for (const id of [[...rows.keys()][0]!, [...rows.keys()].at(-1)!]) rows.delete(id);
   expect(await missingRows(session, "rows", workload.acknowledged)).toBe(2);
 });
+
+test("finds the rows that Milvus 2.3.5 cuts off a result because others were stored twice", async () => {
+  const query = async (name: string, ids: readonly number[]): Promise<number[]> =>
+    (await session.query(name, ids)).slice(0, 15);
+  expect(await missingRows({ ...session, query }, "rows", workload.acknowledged)).toBe(0);
+});
