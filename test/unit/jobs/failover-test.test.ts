@@ -11,6 +11,7 @@ import { tryConnect } from "../../../lib/daemon/supervisor/network/connect";
 import type { PeerTasks } from "../../../lib/daemon/tasks/task";
 import { FakeMilvus } from "../../../lib/milvus/fake";
 import { MILVUS_SESSIONS } from "../../../lib/milvus/sessions";
+import { REDISCOVERY_S } from "../../../lib/minio/heal";
 import { Cluster, type Peer } from "../daemon/jobs-support";
 import { identityOf, SECRETS, specOf } from "../daemon/support";
 
@@ -28,6 +29,7 @@ let leader: Peer;
 /** Seconds without service, by fault. peer-2 runs Pulsar. */
 let outages: Record<string, number>;
 let outageEndMs: number;
+let isolationEndMs: number;
 /** When the rules in each peer's table expire. */
 let tables: Map<string, number>;
 let injected: string[];
@@ -57,7 +59,8 @@ function elect(name: string): void {
 const run = async (peer: string, task: { name: string }, params: { seconds: number }): Promise<void> => {
   if (isIsolated(peer)) throw new Error(`${peer}: its daemon cannot be reached`);
   if (task.name === "remove-isolation") return void tables.delete(peer);
-  if (task.name === "isolate-peer") tables.set(peer, performance.now() + (params.seconds + 2) * 1_000);
+  if (task.name === "isolate-peer")
+    tables.set(peer, (isolationEndMs = performance.now() + (params.seconds + 2) * 1_000));
   else setTimeout(() => activate("198.18.0.11"), 4_000);
   inject(`${task.name} ${peer}`);
 };
@@ -82,7 +85,10 @@ beforeEach(() => {
     if (performance.now() < outageEndMs || isIsolated(nameAt(address))) throw new Error("unavailable");
   };
   jest.mocked(tryConnect).mockImplementation(async (at) => (isIsolated(nameAt(at)) ? "failed" : "accepted"));
-  jest.mocked(healDrives).mockImplementation(async (_, [peer]) => void injected.push(`heal ${peer}`));
+  jest.mocked(healDrives).mockImplementation(async (_, [peer]) => {
+    const isEarly = performance.now() < isolationEndMs + REDISCOVERY_S * 1_000;
+    injected.push(`heal ${peer}${isEarly ? " before MinIO has reconnected" : ""}`);
+  });
   activate("198.18.0.13");
   for (const name of NAMES)
     cluster.add(name, [jobType(failoverTest)], {

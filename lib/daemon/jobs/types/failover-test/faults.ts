@@ -18,6 +18,8 @@ export interface Fault {
   readonly title: string;
   /** The peer that is unreachable during the fault. */
   readonly isolates?: string;
+  /** How long the recovery is observed at least. */
+  readonly minRecoveryMs?: number;
   /** Throws if the fault can't be injected. */
   inject(ctx: Context, workload: Workload): Promise<Injected>;
   /** Restores the redundancy that the next fault needs. */
@@ -61,6 +63,8 @@ export const isolation = (peer: string): Fault => ({
   name: `isolate ${peer}`,
   title: `Isolate ${peer}`,
   isolates: peer,
+  // Healing is incomplete until every MinIO node has reconnected.
+  minRecoveryMs: REDISCOVERY_S * 1_000,
   inject: async (ctx, workload) => {
     const { spec, params } = ctx;
     // Counted from before the request, so the rules still apply then.
@@ -74,10 +78,7 @@ export const isolation = (peer: string): Fault => ({
       );
     const outageExpected = peer === pulsarHost(spec);
     const error = failing && `no failover during the isolation of ${params.seconds} s: ${failing}`;
-    const end = async (): Promise<void> => {
-      await endIsolation(ctx, peer);
-      await waitUntil(ctx, `reconnections to ${peer}`, performance.now() + REDISCOVERY_S * 1_000);
-    };
+    const end = (): Promise<void> => endIsolation(ctx, peer);
     return { fault: "isolate", peer, outageExpected, error: outageExpected ? undefined : error, end };
   },
   // Objects that were written without this peer might not survive the isolation of the next one.

@@ -26,7 +26,9 @@ export async function measure(ctx: Context, fault: Fault): Promise<FaultResult> 
     await recordStart(ctx, fault.name);
     workload.resetDowntime();
     const { end, error, ...injected } = await fault.inject(ctx, workload);
-    const recovery = await attempt(ctx, () => end().then(() => untilRecovered(ctx, workload)));
+    const recovery = await attempt(ctx, () =>
+      end().then(() => untilRecovered(ctx, workload, fault.minRecoveryMs)),
+    );
     const downtimeMs = { reads: workload.downtimeMs("read"), writes: workload.downtimeMs("write") };
     await workload.stop();
     const recovered = recovery.problem === undefined;
@@ -60,7 +62,8 @@ async function startWorkload(ctx: Context, { isolates }: Fault): Promise<Workloa
 }
 
 /** Until the cluster has been healthy for a while, with all replicas of all collections, and serves every client. */
-export async function untilRecovered(ctx: Context, workload?: Workload): Promise<void> {
+export async function untilRecovered(ctx: Context, workload?: Workload, minMs = 0): Promise<void> {
+  const earliestMs = performance.now() + minMs;
   let sinceMs: number | undefined;
   await poll(ctx, "a healthy cluster", async () => {
     const healthySinceMs = sinceMs ?? performance.now();
@@ -68,7 +71,8 @@ export async function untilRecovered(ctx: Context, workload?: Workload): Promise
     const problem = whyUnhealthy(await clusterStatus(ctx));
     if (problem !== undefined) return problem;
     sinceMs = healthySinceMs;
-    if (performance.now() - sinceMs < STABLE_MS) return "checking that it stays healthy";
+    if (performance.now() < Math.max(sinceMs + STABLE_MS, earliestMs))
+      return "checking that it stays healthy";
     return workload?.failingSince(performance.now() - STABLE_MS / 2) ?? incompleteReplicas(ctx);
   });
 }
