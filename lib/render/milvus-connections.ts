@@ -41,9 +41,15 @@ export function queueSettings(spec: ClusterSpec, secrets: ClusterSecrets): Setti
       // Milvus 2.3 has a default for this path only in the file that ours replaces.
       return { "mq.type": "rocksmq", "rocksmq.path": `${MILVUS_DATA}/rdb_data` };
     case "woodpecker":
-      return { "mq.type": "woodpecker", ...fence(spec) };
+      return { "mq.type": "woodpecker", ...SHORT_SEGMENTS, ...fence(spec) };
   }
 }
+
+/**
+ * A log's new owner reads the blocks of the open segment one by one: up to 2 s for 100, and 19 s for Milvus' default of 1000. The cost is
+ * more segments in etcd and the object store (bench/README.md). Every version with Woodpecker has this key.
+ */
+const SHORT_SEGMENTS: Settings = { "woodpecker.client.segmentRollingPolicy.maxBlocks": 100 };
 
 /**
  * How a new owner of the log prevents writes of the old one. By default, Milvus tests whether the store can refuse to overwrite objects. Our

@@ -427,3 +427,20 @@ describe("MinIO's files", () => {
     });
   });
 });
+
+describe("Woodpecker's open segment", () => {
+  const KEY = "woodpecker.client.segmentRollingPolicy.maxBlocks";
+  const maxBlocks = (given: Partial<ClusterSpecInput>): unknown => milvusKeys(spec(given), "peer-1")[KEY];
+
+  test.each(["v2.6.22", "v3.0.5"])(
+    "has at most 100 blocks in %s, unless the user sets another limit",
+    (version) => {
+      expect(maxBlocks({ version, queue: undefined })).toBe(100);
+      expect(maxBlocks({ version, queue: undefined, config: { [KEY]: 500 } })).toBe(500);
+    },
+  );
+
+  test.each(["v2.5.27", "v2.6.22"])("has no setting in %s with Pulsar", (version) => {
+    expect(maxBlocks({ version })).toBeUndefined();
+  });
+});
