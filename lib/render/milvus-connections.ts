@@ -11,6 +11,8 @@ import type {
 import { isIPv6 } from "../cluster/validators";
 import type { RenderedFile } from "./file";
 
+export const MAX_BLOCKS = "woodpecker.client.segmentRollingPolicy.maxBlocks";
+
 /** CA certificates of an object store and a queue outside the cluster. */
 export const STORAGE_CA = "storage-ca.crt";
 export const QUEUE_CA = "queue-ca.crt";
@@ -49,7 +51,7 @@ export function queueSettings(spec: ClusterSpec, secrets: ClusterSecrets): Setti
  * A log's new owner reads the blocks of the open segment one by one: up to 2 s for 100, and 19 s for Milvus' default of 1000. The cost is
  * more segments in etcd and the object store (bench/README.md). Every version with Woodpecker has this key.
  */
-const SHORT_SEGMENTS: Settings = { "woodpecker.client.segmentRollingPolicy.maxBlocks": 100 };
+const SHORT_SEGMENTS: Settings = { [MAX_BLOCKS]: 100 };
 
 /**
  * How a new owner of the log prevents writes of the old one. By default, Milvus tests whether the store can refuse to overwrite objects. Our

@@ -6,7 +6,7 @@ import { MILVUS_CA, MILVUS_DATA, MILVUS_TLS_DIR, RENDER_DIR } from "../cluster/p
 import { DEFAULT_REPLICAS } from "../cluster/replicas";
 import type { ClusterSpec, RoleName } from "../cluster/spec";
 import { familyOf } from "../cluster/version";
-import { QUEUE_CA, QUEUE_CA_PATH, type Settings, STORAGE_CA } from "./milvus-connections";
+import { MAX_BLOCKS, QUEUE_CA, QUEUE_CA_PATH, type Settings, STORAGE_CA } from "./milvus-connections";
 import { MILVUS_YAML, REPLICA_CHECK } from "./milvus-yaml";
 import type { Service } from "./service";
 
@@ -24,6 +24,7 @@ const READERS: Readonly<Record<string, readonly RoleName[]>> = {
   proxy: ["proxy", "coord"],
   [DEFAULT_REPLICAS]: ["coord"],
   [REPLICA_CHECK]: ["coord"],
+  [MAX_BLOCKS]: ["streaming"],
 };
 
 /** The settings that a process reads, so that it must be recreated when one of them changes. */

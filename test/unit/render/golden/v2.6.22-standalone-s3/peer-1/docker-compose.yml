@@ -123,7 +123,7 @@ services:
         max-file: "3"
     extra_hosts: *hosts
     labels:
-      milvus-onprem.fingerprint: 7e06e47ed1b61611
+      milvus-onprem.fingerprint: b0e90b9a75c81ea9
   nginx:
     container_name: milvus-nginx
     image: nginx:1.28.0

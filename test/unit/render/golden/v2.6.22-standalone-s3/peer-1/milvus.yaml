@@ -68,5 +68,8 @@ tls:
   serverKeyPath: /etc/milvus-onprem/milvus-tls/milvus.key
   serverPemPath: /etc/milvus-onprem/milvus-tls/milvus.crt
 woodpecker:
+  client:
+    segmentRollingPolicy:
+      maxBlocks: 100
   storage:
     type: minio

@@ -342,7 +342,7 @@ services:
         max-file: "3"
     extra_hosts: *hosts
     labels:
-      milvus-onprem.fingerprint: 21005700e764da16
+      milvus-onprem.fingerprint: e32a09bd88afba50
   nginx:
     container_name: milvus-nginx
     image: nginx:1.28.0

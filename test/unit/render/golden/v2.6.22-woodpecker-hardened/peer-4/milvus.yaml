@@ -74,6 +74,9 @@ tls:
   serverKeyPath: /etc/milvus-onprem/milvus-tls/milvus.key
   serverPemPath: /etc/milvus-onprem/milvus-tls/milvus.crt
 woodpecker:
+  client:
+    segmentRollingPolicy:
+      maxBlocks: 100
   logstore:
     fencePolicy:
       conditionWrite: enable
