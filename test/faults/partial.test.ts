@@ -1,5 +1,7 @@
 /** Faults that leave all VMs running. Service must return while the fault is in place; bench/failover.ts measures how soon. */
+import { parse } from "yaml";
 import type { Lab, Vm } from "../../lab";
+import { MILVUS_CA, RENDER_DIR } from "../../lib/cluster/paths";
 import { eventually } from "../support/eventually";
 import { onlyLong } from "../support/long";
 import { actionsSince, clientsOf, hang, withVirtualIp } from "../support/partial-faults";
@@ -10,6 +12,8 @@ jest.setTimeout(15 * 60_000);
 
 /** Shorter than Docker's health checks and the watchdog together would need to restart a hung role. */
 const SERVICE_MS = 45_000;
+/** Shorter than MinIO's own timeout for a node, 30 s. */
+const STORAGE_MS = 15_000;
 const { test: rarely } = onlyLong("a cut link and a hung proxy show the same in a short run");
 
 let cluster: SharedCluster;
@@ -31,6 +35,18 @@ test("a proxy hangs: every load balancer serves again, and it is restarted", asy
   await untilHealthy(lab, lab.vm(1));
   expect(await clients.stop()).toEqual([]);
   expect(await actionsSince(lab, since)).toContain("peer-1 force-restart proxy");
+});
+
+test("a MinIO node hangs: every peer can write objects again within seconds, and it is restarted", async () => {
+  await untilHealthy(lab, lab.vm(1));
+  const writers = await Promise.all(lab.vms.map(objectWriter));
+  await Promise.all(writers.map((put) => put()));
+  await hang(lab, lab.vm(1), "minio");
+  const start = Date.now();
+  await Promise.all(writers.map((put, i) => eventually(`peer-${i + 1} writes an object`, STORAGE_MS, put)));
+  console.log(`objects could be written again after ${Date.now() - start} ms`);
+  await untilHealthy(lab, lab.vm(1));
+  expect(await actionsSince(lab, since)).toContain("peer-1 force-restart minio");
 });
 
 test("the link between peer-1 and peer-3 is cut: one is out of service until it is repaired", async () => {
@@ -119,4 +135,20 @@ async function outOfService(
     `return-to-service ${out!.peer}`,
   ]);
   return out!.peer;
+}
+
+/** Writes an empty object as Milvus on this VM would: with its credentials, through its load balancer. */
+async function objectWriter(vm: Vm): Promise<() => Promise<boolean>> {
+  const { minio } = parse(await onPeer(lab, vm.index, `cat ${RENDER_DIR}/milvus.yaml`)) as {
+    minio: Record<"address" | "port" | "bucketName" | "accessKeyID" | "secretAccessKey", string>;
+  };
+  const url = `https://${minio.address}:${minio.port}/${minio.bucketName}/partial-test/${vm.name}`;
+  const put = `curl -fsS --max-time 2 --config - --cacert ${MILVUS_CA} --aws-sigv4 aws:amz:us-east-1:s3 -X PUT -d '' ${url}`;
+  return async () => {
+    const { code, stderr } = await lab.exec(vm, put, {
+      input: `user = "${minio.accessKeyID}:${minio.secretAccessKey}"`,
+    });
+    if (code !== 0) throw new Error(`can't write ${url} on ${vm.name}: ${stderr}`);
+    return true;
+  };
 }
