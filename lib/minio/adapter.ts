@@ -11,6 +11,7 @@ import {
   refusal,
 } from "./client";
 import { healAll } from "./heal-sequence";
+import { type LockOwner, releaseLogLocks } from "./locks";
 import { type MinioNode, nodesOf, serverInfo, type ServerInfo } from "./nodes";
 import { bucketPolicy, policyName, samePolicy, type Policy } from "./policy";
 
@@ -81,6 +82,11 @@ export class MinioAdapter {
   /** See healAll. */
   heal(via: string, signal: AbortSignal, onPoll?: () => void): Promise<string | undefined> {
     return healAll({ http: this.http, root: this.root, via, signal, onPoll });
+  }
+
+  /** See releaseLogLocks in locks.ts. */
+  releaseLogLocks(via: string, owner: LockOwner): Promise<number> {
+    return releaseLogLocks(this.root, this.spec, via, owner);
   }
 
   /** Status of the pools that MinIO runs with, in their order. A pool's first node has the newest. */

@@ -4,9 +4,12 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { clientAddress } from "../../cluster/host";
 import { supervisorFile, VIRTUAL_IP_FILE, WATCHDOG_FILE } from "../../cluster/paths";
+import { hasMinio } from "../../cluster/pool";
 import type { ClusterSpec } from "../../cluster/spec";
 import { listensOnVirtualIp, parseVirtualIp, virtualAddress } from "../../cluster/virtual-ip";
 import { type Login, Probe, probeCollection } from "../../milvus/probe";
+import { MinioAdapter } from "../../minio/adapter";
+import type { LockOwner } from "../../minio/locks";
 import { monotonicMs } from "../../util/clock";
 import type { Log } from "../../util/log";
 import { PeerAddresses } from "../../util/peer-addresses";
@@ -65,6 +68,7 @@ export class Supervision {
       resolve: (name) => addresses.lastKnown(name),
       connect: tryConnect,
       block: blockConnections,
+      releaseLocks: (spec, via, peer, ageMs) => this.releaseLocks(spec, via, { peer, ageMs }),
       address: (spec) => this.address(spec),
       probe: new Probe({
         milvus: host.milvus,
@@ -113,6 +117,18 @@ export class Supervision {
       };
     };
     return new HostAddress(ip, { marker: this.marker, ...(!listensOnVirtualIp(spec) && { forwardTo }) });
+  }
+
+  private async releaseLocks(spec: ClusterSpec, via: string, owner: LockOwner): Promise<number> {
+    const stored = await this.peer.secrets.load();
+    if (!stored || !hasMinio(spec)) return 0;
+    const { cluster, next } = stored;
+    return new MinioAdapter(
+      this.peer.host.pollingHttp,
+      spec,
+      cluster,
+      next && [next.cluster],
+    ).releaseLogLocks(via, owner);
   }
 
   private async logins(): Promise<Login[]> {

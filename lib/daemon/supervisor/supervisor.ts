@@ -29,6 +29,7 @@ import { Observer, type ObserverOptions } from "./observer";
 import { PulsarFailover, type PulsarFailoverOptions } from "./pulsar-failover";
 import { type Campaign, PulsarLease } from "./pulsar-lease";
 import type { ClusterSnapshot } from "./snapshot";
+import { StaleLocks, type StaleLocksOptions } from "./stale-locks";
 import type { Persisted } from "./state-file";
 import { Tasks } from "./tasks";
 import { Holder, type HolderOptions } from "./virtual-ip/holder";
@@ -49,6 +50,7 @@ export const supervisorState = z.object({
 export interface SupervisorOptions
   extends
     ObserverOptions,
+    Pick<StaleLocksOptions, "releaseLocks">,
     Pick<WatchdogOptions, "holds" | "log">,
     Pick<PulsarFailoverOptions, "submit" | "catchUp">,
     Pick<ElectionOptions, "sleep"> {
@@ -73,6 +75,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
   readonly observer = new Observer(this.o, this.tasks);
   private readonly tracker = new AlertTracker(this.o.alerts);
   private readonly isolation = new Isolation({ ...this.o, tasks: this.tasks });
+  private readonly staleLocks = new StaleLocks(this.o, this.tasks);
   private readonly read = (): ReturnType<ClusterRecords["read"]> => this.o.records.read();
   private readonly failover = new PulsarFailover({ ...this.o, read: this.read });
   private readonly watchdog = new Watchdog({ ...this.o, node: this.o.self, state: this.o.watchdogState });
@@ -115,6 +118,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
     this.superviseVirtualIp(s, out);
     this.supervisePulsar(s);
     this.isolation.tick(s, out);
+    this.staleLocks.tick(s, out);
     this.superviseContainers(s, out);
     this.tracker.update(conditionsOf(s), s, (name) => resolutionDetails(s, name));
     this.save();

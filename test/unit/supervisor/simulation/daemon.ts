@@ -163,6 +163,7 @@ export class Daemon {
       },
       disks: { disks: [], measure: async () => [] },
       drives: () => [],
+      releaseLocks: async () => 0,
       pressure: async () => vm.pressure,
       schedules: {},
       firewallError: () => cluster.nftError,
