@@ -113,4 +113,7 @@ async function main(pattern = ""): Promise<void> {
   }
 }
 
-void main(process.argv[2]).then(() => process.exit());
+main(process.argv[2]).then(
+  () => process.exit(),
+  (error: unknown) => (console.error(error), process.exit(1)),
+);

@@ -73,11 +73,11 @@ export async function within<T>(ms: number, what: string, work: Promise<T>, canc
   }
 }
 
-/** The message of an error. Some errors of sockets only have a code. */
+/** The message of an error. Some errors of sockets only have a code, and Milvus' SDK may reject with a response or its status. */
 export function messageOf(error: unknown): string {
   if (error instanceof AggregateError && error.errors.length > 0) return messageOf(error.errors[0]);
-  const e = error as NodeJS.ErrnoException;
-  return plain(e?.message || e?.code || String(error));
+  const e = error as NodeJS.ErrnoException & { reason?: string; status?: { reason?: string } };
+  return plain(e?.message || e?.reason || e?.status?.reason || e?.code || String(error));
 }
 
 /** Extracts the socket's own message from an error of gRPC. */

@@ -66,3 +66,10 @@ test("finds the rows that Milvus 2.3.5 cuts off a result because others were sto
     (await session.query(name, ids)).slice(0, 15);
   expect(await missingRows({ ...session, query }, "rows", workload.acknowledged)).toBe(0);
 });
+
+test("names the reason if the SDK rejects with Milvus' response instead of an error", async () => {
+  const response = { status: { error_code: "UnexpectedError", reason: "rootcoord is not serving" } };
+  milvus.errors.set("insert", Array(100).fill(response));
+  await pass(5);
+  expect(workload.failingSince(performance.now() - 1_000)).toMatch(/: rootcoord is not serving$/);
+});
