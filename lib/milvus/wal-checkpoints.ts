@@ -4,7 +4,7 @@ import type { Store } from "../etcd/interface";
 /** Each physical channel has a key PREFIX/CHANNEL/SUFFIX (Milvus internal/metastore/kv/streamingnode/kv_catalog.go). */
 const PREFIX = "by-dev/meta/streamingnode-meta/wal/";
 const SUFFIX = "/consume-checkpoint";
-/** The part of Milvus' WALCheckpoint that names the log (pkg/proto/streaming.proto, and common.proto of milvus-proto 2.6). */
+/** The part of Milvus' WALCheckpoint that names the log (pkg/proto/streaming.proto of 2.6.22, and common.proto of milvus-proto). */
 const MESSAGES = `syntax = "proto3";
   message MessageId { int32 wal = 2; }
   message Checkpoint { MessageId position = 1; }`;

@@ -65,6 +65,12 @@ test("the next leader waits for the channels, and doesn't repeat the request", a
   await ended;
 });
 
+test("doesn't request a switch whose end it couldn't observe", async () => {
+  jest.spyOn(peers.store, "bytes").mockResolvedValue([]);
+  await expect(job.run(peers.elect("peer-1"))).rejects.toThrow(/was not requested.*no checkpoint/);
+  expect([requests(), restarts()]).toEqual([[], [[], [], []]]);
+});
+
 test("fails at once if Milvus rejects the switch", async () => {
   const url = "http://127.0.0.11:9091/management/wal/alter";
   peers.of("peer-1").host.answers.set(url, { status: 500, body: '{"msg": "not now"}' });

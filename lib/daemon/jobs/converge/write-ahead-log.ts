@@ -27,6 +27,11 @@ export const switchToWoodpecker: ChangeExecutor = {
 };
 
 async function requestSwitch(ctx: ChangeContext): Promise<void> {
+  // The switch is irreversible, so it doesn't begin unless its end can be observed.
+  if ((await channelsOnWoodpecker(ctx.adapters.store)).size === 0)
+    throw new Error(
+      "the switch to Woodpecker was not requested, because etcd has no checkpoint of any channel: check the streaming nodes' logs, and apply again",
+    );
   const url = `${await coordinatorUrl(ctx)}${ROUTE}`;
   const { status, body } = await ctx.adapters.http.send({
     method: "POST",
