@@ -138,9 +138,11 @@ export class Runner {
 
   /** A failed cleanup fails the job. Throws if the job must be left to the next leader. */
   private async cleanUp(outcome: Partial<Job>): Promise<Partial<Job>> {
-    // One crash more than the steps may have means that the cleanup itself crashes.
-    if (!this.type?.cleanUp || this.o.daemonCrashes.length > MAX_CRASHES) return outcome;
+    if (!this.type?.cleanUp) return outcome;
     try {
+      // One crash more than the steps may have means that the cleanup itself crashes.
+      if (this.o.daemonCrashes.length > MAX_CRASHES)
+        throw new Error("skipped, because it crashes the daemon. Run the job again to remove what is left");
       const ctx = this.context(this.record.job.params, this.left.signal);
       await this.type.cleanUp({ ...ctx, safePoint: () => undefined });
       return outcome;

@@ -27,8 +27,10 @@ async function startLeader(name: string, type: JobType): Promise<Peer> {
 }
 
 /** Ends the first `count` daemons during the job. */
-async function interrupt(count: number, end: (peer: Peer) => unknown): Promise<string> {
-  const type = typeOf("any", { work: (ctx) => (++runs <= count ? untilStopped(ctx) : undefined) });
+async function interrupt(count: number, end: (peer: Peer) => unknown, cleansUp = false): Promise<string> {
+  const work = async (ctx: { signal: AbortSignal }): Promise<void> =>
+    ++runs <= count ? untilStopped(ctx) : undefined;
+  const type = { ...typeOf("any", { work }), ...(cleansUp && { cleanUp: work }) };
   let leader = await startLeader("peer-1", type);
   const { job } = await leader.engine.submit({ type: "any" });
   for (let i = 1; i <= count; i++) {
@@ -45,6 +47,12 @@ test("fails with an alert after three daemon crashes, without running again", as
   expect(cluster.job(id).error).toMatch(/crashed its process 3 times.*daemon on peer-1 exited/);
   expect(runs).toBe(3);
   expect(alerts).toMatchObject([{ name: "JOB_CRASH_ALERT", fields: { job: id, type: "any", crashes: 3 } }]);
+});
+
+test("says that it has skipped a cleanup that crashes the daemon, too", async () => {
+  const id = await interrupt(4, (peer) => peer.kill(), true);
+  expect(cluster.job(id).error).toMatch(/crashed its process.*; cleanup: skipped/);
+  expect(runs).toBe(4);
 });
 
 test("survives two daemon crashes", async () => {
