@@ -3,6 +3,7 @@ import { MilvusVersion } from "../../constructs";
 import { Lab } from "../../lab";
 import { MILVUS_SESSIONS } from "../../lib/milvus/sessions";
 import { dataCentre } from "../../tools/data-centre";
+import { lastChange } from "../support/changes";
 import { Deployment } from "../support/deployment";
 import { eventually } from "../support/eventually";
 import { onlyLong } from "../support/long";
@@ -55,12 +56,12 @@ rarely("Milvus 2.6", () => {
     }
   });
 
-  test("each streaming node stops gracefully, also its replica's only one", async () => {
+  // Of three nodes and two replicas, the stand-in leaves the one with the second id alone.
+  test("a streaming node stops gracefully, although it is its replica's only one", async () => {
     const listed = await onPeer(lab, 1, etcdGet(`--prefix ${MILVUS_SESSIONS}streamingnode-`));
     const sessions = listed
       .split("\n")
       .map((line) => JSON.parse(line) as { ServerID: number; Address: string });
-    // Of three nodes and two replicas, the stand-in leaves the second one alone.
     const { Address } = sessions.sort((a, b) => a.ServerID - b.ServerID)[1]!;
     const { index } = lab.vms.find(({ address }) => Address.startsWith(`${address}:`))!;
     await onPeer(lab, index, "docker stop milvus-streamingnode");
@@ -94,6 +95,8 @@ rarely("Milvus 2.6", () => {
     await deployment.synth(change);
     const { output } = await deployment.apply();
     expect(output).toContain("Apply complete!");
+    const log = await onPeer(lab, 1, `milvus-onprem jobs logs ${(await lastChange(lab)).id}`);
+    expect(log.match(/querynode: other query nodes took over first/g)).toHaveLength(3);
     const names = "milvus-querynode milvus-streamingnode";
     expect(await onPeer(lab, 1, `docker inspect -f '{{.Config.StopTimeout}}' ${names}`)).toBe("605\n605");
   });

@@ -97,6 +97,15 @@ test("restarts an unhealthy component, and counts the restart", async () => {
   expect(bench.events).toEqual(["restart proxy unhealthy"]);
 });
 
+test("doesn't give an unhealthy query node the time of a planned drain", async () => {
+  bench.stop();
+  bench = new Bench(new FakeComponents("etcd", "querynode"));
+  const restart = jest.spyOn(bench.engine, "restart");
+  bench.engine.unhealthy("querynode");
+  await bench.ticks(3);
+  expect(restart.mock.calls).toEqual([["querynode", 30]]);
+});
+
 test("restarts a component once, even if the restart ends during a look that still saw it unhealthy", async () => {
   bench.engine.unhealthy("proxy");
   let endRestart = (): void => undefined;
