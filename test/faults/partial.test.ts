@@ -67,6 +67,18 @@ test("the link between peer-1 and peer-3 is cut: one is out of service until it 
   expect(["peer-1", "peer-3"]).toContain(out);
 });
 
+rarely("Pulsar hangs: it is killed without its stop grace period, and no row is lost", async () => {
+  const clients = await clientsOf(cluster, lab.vms);
+  await hang(lab, lab.vm(2), "pulsar");
+  const isKilled = async (): Promise<boolean> =>
+    (await actionsSince(lab, since)).includes("peer-2 force-restart pulsar");
+  await eventually("Pulsar is killed", SERVICE_MS, isKilled, 2_000);
+  await clients.settled(10, 180_000);
+  console.log(clients.noticed());
+  await untilHealthy(lab, lab.vm(1));
+  expect(await clients.stop(180_000)).toEqual([]);
+});
+
 rarely("packets from Pulsar's host to peer-3 are dropped: peer-3 is taken out, not that host", async () => {
   expect(await outOfService(lab.vms, () => lab.loseIncoming(lab.vm(3), 1, [lab.vm(2)]))).toBe("peer-3");
 });

@@ -220,7 +220,9 @@ export class Observer {
     liveness.keepOnly(running);
     for (const component of running) {
       const intervalMs = liveness.isSuspect(component.service) ? INTERVAL_MS.suspect : INTERVAL_MS.liveness;
-      tasks.run(`checking ${component.service}`, intervalMs, () => liveness.check(s.spec, s.self, component));
+      tasks.run(`checking ${component.service}`, intervalMs, () =>
+        liveness.check(s.spec, s.self, component, isServing(s.canary)),
+      );
     }
     if (!hasEtcd(s.spec, { name: s.self })) return;
     tasks.run("checking etcd's health", this.isUnsettled || etcd.isSuspect ? 0 : INTERVAL_MS.etcdHealth, () =>

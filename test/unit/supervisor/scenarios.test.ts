@@ -248,6 +248,14 @@ describe("containers", () => {
     ]);
   });
 
+  test("a hung Pulsar is killed within 15 s, without its stop grace period", async () => {
+    await start();
+    c.vm(2).frozen.add("pulsar");
+    await c.run(15_000);
+    expect(c.actions(...RESTARTS)).toEqual(["peer-2 force-restart pulsar"]);
+    await recovers();
+  });
+
   test("under pressure, nothing that makes progress is restarted, and an alert reports it", async () => {
     await start();
     for (const vm of c.vms) {

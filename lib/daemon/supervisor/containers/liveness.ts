@@ -1,4 +1,5 @@
 import { hostPort, peerOf } from "../../../cluster/host";
+import { pulsarHealthUrl, pulsarHost } from "../../../cluster/queue";
 import { roleOf } from "../../../cluster/roles";
 import type { ClusterSpec } from "../../../cluster/spec";
 import type { Component, Components } from "../../../docker/interface";
@@ -54,9 +55,14 @@ export class Liveness {
     this.suspects.delete(service);
   }
 
-  async check(spec: ClusterSpec, self: string, { service, health }: Component): Promise<void> {
+  async check(
+    spec: ClusterSpec,
+    self: string,
+    { service, health }: Component,
+    isServing: boolean,
+  ): Promise<void> {
     const { http, components, now } = this.o;
-    const url = urlOf(spec, self, service);
+    const url = urlOf(spec, self, service, isServing);
     const response = url && (await http.get(url, TIMEOUT_MS).catch((error: unknown) => error));
     // The port of a hung component is blocked, so its requests fail at once.
     const isBlocked = response instanceof Error && this.hung.includes(service);
@@ -75,7 +81,10 @@ export class Liveness {
 }
 
 /** An endpoint that responds without asking any other process. */
-function urlOf(spec: ClusterSpec, self: string, service: string): string | undefined {
+function urlOf(spec: ClusterSpec, self: string, service: string, isServing: boolean): string | undefined {
+  // Pulsar logs each request, and can't be hung while clients can write.
+  if (service === "pulsar")
+    return !isServing && pulsarHost(spec) === self ? pulsarHealthUrl(spec) : undefined;
   if (service === "minio")
     return `https://${hostPort(peerOf(spec, self).address, spec.ports.minio)}/minio/health/live`;
   const role = roleOf(spec, service);

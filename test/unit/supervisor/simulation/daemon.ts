@@ -244,7 +244,7 @@ export class Daemon {
   private async statusOf(url: string, timeoutMs: number): Promise<number> {
     const { cluster, vm } = this;
     const { spec, etcd } = cluster;
-    if (url.includes("/admin/")) {
+    if (url.includes("/admin/") && !vm.frozen.has("pulsar") && !vm.slow.has("pulsar")) {
       const host = cluster.vm(pulsarHost(spec)!);
       return host.serves("pulsar") && cluster.connects(vm, host, spec.ports.pulsarHttp) ? 200 : 502;
     }
@@ -252,7 +252,8 @@ export class Daemon {
     const role = rolesIn(spec).find(({ metricsIndex: i }) =>
       url.includes(`:${spec.ports.milvusMetricsBase + i}/`),
     );
-    const service = role?.name ?? (url.includes("/minio/") ? "minio" : "etcd");
+    const other = url.includes("/minio/") ? "minio" : url.includes("/admin/") ? "pulsar" : "etcd";
+    const service = role?.name ?? other;
     if (!vm.runs(service)) throw new Error("connect ECONNREFUSED");
     if (!vm.frozen.has(service) && !vm.slow.has(service))
       return service !== "etcd" || etcd.isHealthy(vm) ? 200 : 503;
