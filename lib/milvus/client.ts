@@ -92,6 +92,8 @@ class ClosableChannel extends Channel {
 
 /** For the SDK's clients. */
 export const CHANNEL_OPTIONS: ChannelOptions = {
+  // By default, clients share a connection. If its server vanishes during the handshake, which has no timeout, new clients hang too.
+  "grpc.use_local_subchannel_pool": 1,
   channelFactoryOverride: (address: string, credentials: ChannelCredentials, options: ChannelOptions) =>
     new ClosableChannel(address, credentials, options),
 };
