@@ -409,6 +409,19 @@ describe("the virtual IP", () => {
     expect(names(/^PULSAR/)).toEqual(["PULSAR_DOWN_ALERT", "PULSAR_UP_ALERT"]);
   });
 
+  test("is announced again after a resumed VM has released it, whose ARP may have misled clients", async () => {
+    await start();
+    const [former] = c.holders as [Vm];
+    former.state = "paused";
+    await c.run(20_000);
+    const holder = c.vms.find((vm) => vm !== former && vm.hasVirtualIp)!;
+    former.state = "on";
+    await c.until("it is released", 5_000, () => !former.hasVirtualIp);
+    const releasedMs = c.clock.nowMs;
+    await c.run(10_000);
+    expect(holder.announcedMs).toBeGreaterThanOrEqual(releasedMs);
+  });
+
   test("is restored if something removes it", async () => {
     await start();
     const [holder] = c.holders as [Vm];

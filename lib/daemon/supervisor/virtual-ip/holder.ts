@@ -201,6 +201,7 @@ export class Holder {
     const { tasks, address } = this.o;
     const unreachable = unreachablePeers(s);
     const hasUnknown = [...s.unresponsive.keys()].some((peer) => !unreachable.includes(peer));
+    const isShared = addressReports(s).some(([peer, { holds }]) => holds && peer !== s.self);
     const isInDoubt =
       this.holds && (this.election.term() === undefined || s.sinceStallMs < OUTRANKED_MS || hasUnknown);
     if (isInDoubt) {
@@ -208,12 +209,12 @@ export class Holder {
         this.duplicates = (await address.isTaken()) ? this.duplicates + 1 : 0;
         this.move();
       });
-    } else if (this.wasInDoubt && this.holds) {
+    } else if (this.wasInDoubt && this.holds && !isShared) {
       // Neighbours may have learned the duplicate's MAC address.
       this.duplicates = 0;
       tasks.run("announcing the virtual IP", 0, () => address.announce());
     }
-    this.wasInDoubt = isInDoubt;
+    this.wasInDoubt = isInDoubt || isShared;
   }
 
   private async acceptsLocally({ spec }: ClusterSnapshot): Promise<boolean> {

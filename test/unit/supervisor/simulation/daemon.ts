@@ -146,7 +146,7 @@ export class Daemon {
         isLocal: () => vm.hasVirtualIp,
         add: async () => void (vm.hasVirtualIp = true),
         remove: async () => void (vm.hasVirtualIp = false),
-        announce: async () => undefined,
+        announce: async () => void (vm.announcedMs = this.cluster.clock.nowMs),
         isTaken: async () => {
           const holders = cluster.vms.filter((other) => other !== vm && other.hasVirtualIp);
           if (cluster.hasForeignHost || holders.some((other) => cluster.isLinked(vm, other))) return true;

@@ -16,6 +16,8 @@ export class Vm extends FakeComponents {
   state: "on" | "paused" | "off" = "on";
   daemon: Daemon | undefined;
   hasVirtualIp = false;
+  /** When it last announced the virtual IP. */
+  announcedMs = -Infinity;
   /** Processes that got SIGSTOP, and those that time out but still use CPU time. */
   readonly frozen = new Set<string>();
   readonly slow = new Set<string>();
