@@ -305,6 +305,14 @@ describe("under pressure", () => {
     ]);
   });
 
+  test("a role that responds with an error is restarted as usual, unless it is still starting", () => {
+    const failed = { ...unhealthy("proxy"), detail: "curl: (22) The requested URL returned error: 500" };
+    const peer = new Peer();
+    peer.options = { pressure: ["cpu"] };
+    const passes = [running("proxy"), failed, failed, failed].flatMap((found) => peer.look([found]));
+    expect([passes, actions(failed, 20)]).toEqual([["restart proxy"], []]);
+  });
+
   test("one that uses no CPU time is restarted as usual", () => {
     expect(actions({ ...unhealthy("nginx"), isFrozen: true }, 3)).toEqual(["restart nginx"]);
   });

@@ -104,6 +104,7 @@ class ComponentDecision implements Decision {
     return {
       ...history,
       healthySinceMs: verdict ? undefined : (history.healthySinceMs ?? nowMs),
+      wasHealthy: history.wasHealthy || !verdict,
       isFull: verdict && (history.isFull || isFull(component)),
       lackedMs: waitsFor(this.service, this.seen) === undefined ? history.lackedMs : nowMs,
       // What exits during a pause is started afterwards, even if no daemon saw it exit.

@@ -84,6 +84,9 @@ export function isFull({ service, health, detail }: Component): boolean {
   return service === "etcd" && health === "unhealthy" && NOSPACE.test(detail ?? "");
 }
 
+/** What `curl -f` says if the response is an error, not a timeout. */
+const SERVER_ERROR = /returned error: 5\d\d/;
+
 function evaluateUnhealthy(
   { service, detail, sessionLost, isFrozen }: Component,
   history: History,
@@ -100,7 +103,10 @@ function evaluateUnhealthy(
   if (hasJustStarted) return { why: "unhealthy, but has just started" };
   // Pulsar is only in a grace period if its disk was full. It then closes its storage, and only a restart opens it again.
   const isClosed = service === "pulsar" && isInGracePeriod(history, seen);
-  const isSlow = !isClosed && !isFrozen && seen.pressure?.length && fault.ticks < limits.slowTicks;
+  // A role that has lost its session can stay in that state. A role that is starting responds with an error, too.
+  const hasFailed = history.wasHealthy && seen.roles.includes(service) && SERVER_ERROR.test(detail ?? "");
+  const isSlow =
+    !isClosed && !isFrozen && !hasFailed && seen.pressure?.length && fault.ticks < limits.slowTicks;
   if (isSlow) return { why: `slow under ${seen.pressure!.join(" and ")} pressure: ${why}`, fault };
   if (isClosed || fault.ticks >= limits.unhealthyTicks) return { why, fault, act: "restart" };
   return { why: `${why} (${fault.ticks} of ${limits.unhealthyTicks})`, fault };

@@ -15,6 +15,8 @@ export interface History {
   /** Its restarts since it last was healthy, by the watchdog or by Docker after a crash. */
   readonly streak?: Streak;
   readonly healthySinceMs?: number;
+  /** Since its last start. */
+  readonly wasHealthy?: boolean;
   /** The watchdog has stopped it until its next try. */
   readonly inBackoff?: boolean;
   /** When it last lacked something that it needs. */
