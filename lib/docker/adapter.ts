@@ -14,6 +14,13 @@ const OUTPUT_LIMIT = 64 << 10;
 /** Marks the containers of such programs, to find those of a daemon that was killed. */
 const LABEL = "milvus-onprem.one-off";
 
+/** Not all of `docker info`: a proxy's URL may have a password. */
+// prettier-ignore
+const INFO = [
+  "Name", "OperatingSystem", "ServerVersion", "Driver", "DockerRootDir", "CgroupDriver", "CgroupVersion",
+  "LoggingDriver", "LiveRestoreEnabled", "SecurityOptions", "Warnings",
+];
+
 export interface DockerOptions {
   /** Where the compose file is. @default RENDER_DIR */
   readonly renderDir?: string;
@@ -43,6 +50,11 @@ export class DockerAdapter implements Docker {
     this.components = new DockerComponents(this.client, project);
     this.images = new DockerImages(this.client);
     this.jobContainers = new DockerJobContainers(this.client);
+  }
+
+  async info(): Promise<Record<string, unknown>> {
+    const all = (await this.client.info()) as Record<string, unknown>;
+    return Object.fromEntries(INFO.map((name) => [name, all[name]]));
   }
 
   async run(program: OneOff): Promise<OneOffResult> {

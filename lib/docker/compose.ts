@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { PassThrough, Readable } from "node:stream";
+import type { Readable } from "node:stream";
 import type Dockerode from "dockerode";
 import { DEFAULT_GRACE_SECONDS, DRAINED_SERVICES } from "../cluster/drain";
 import { DAEMON_CONTAINER } from "../cluster/paths";
@@ -9,6 +9,7 @@ import { NotFound } from "../util/errors";
 import { hasStatus } from "./client";
 import { checkOf, containersWith, isHalfMade, labelsOf, SERVICE_LABEL } from "./components";
 import type { Compose, ContainerState, LogOptions } from "./interface";
+import { containerLogs } from "./logs";
 
 const UP_DEADLINE_MS = 180_000;
 /** For the longest grace period without a drain, and a start. */
@@ -57,22 +58,12 @@ export class DockerCompose implements Compose {
     await down.finally(() => clearTimeout(endDrains));
   }
 
-  async logs(service: string, { follow, signal, ...o }: LogOptions): Promise<Readable> {
+  logs(service: string, o: LogOptions): Promise<Readable> {
     const name = service === "daemon" ? DAEMON_CONTAINER : `${this.project}-${service}`;
-    const container = this.docker.getContainer(name);
-    const options = { stdout: true, stderr: true, tail: o.tail, abortSignal: signal };
-    const logs = follow
-      ? container.logs({ ...options, follow })
-      : container.logs(options).then((all) => Readable.from(all));
-    const source = await logs.catch((error: unknown) => {
+    return containerLogs(this.docker, name, o).catch((error: unknown) => {
       if (!hasStatus(error, 404)) throw error;
       throw new NotFound(`there is no "${service}" on this peer: GET /status names what runs where`);
     });
-    const text = new PassThrough();
-    this.docker.modem.demuxStream(source, text, text);
-    for (const end of ["end", "close", "error"]) source.once(end, () => text.end());
-    signal.addEventListener("abort", () => (source as Readable).destroy(), { once: true });
-    return text;
   }
 
   private run(args: readonly string[], deadlineMs: number, signal: AbortSignal): Promise<void> {

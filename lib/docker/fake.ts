@@ -39,6 +39,8 @@ export class FakeDocker implements Docker {
     this.images = new FakeImages(events);
   }
 
+  readonly info: Docker["info"] = async () => ({ ServerVersion: "fake" });
+
   readonly compose: Compose = {
     containers: async () => this.containers,
     up: async () => {

@@ -8,6 +8,8 @@ export interface Docker {
   readonly components: Components;
   readonly images: Images;
   readonly jobContainers: JobContainers;
+  /** Versions and drivers. */
+  info(): Promise<Record<string, unknown>>;
   /** Runs a program of an image in a container without a network, which is removed afterwards. */
   run(program: OneOff): Promise<OneOffResult>;
 }
@@ -45,7 +47,9 @@ export interface ContainerState {
 
 export interface LogOptions {
   /** How many of the last lines to begin with. */
-  readonly tail: number;
+  readonly tail: number | "all";
+  /** Leaves out older lines. */
+  readonly sinceSeconds?: number;
   /** Continues with new lines until the signal fires. */
   readonly follow: boolean;
   readonly signal: AbortSignal;
