@@ -10,6 +10,7 @@ const LAYERS = [
   ["daemon"],
   ["provider"],
   ["cli"],
+  ["console"],
 ];
 
 const within = (folders) => `^(${folders.join("|")})/`;

@@ -24,6 +24,7 @@ export { MilvusProvider } from "./milvus-provider";
 export type { SshProps, SshLoginProps } from "./ssh";
 export type { RegistryAuth } from "./registry-auth";
 export type { CommonConfig, MilvusConfig, NestedConfig } from "../lib/cluster/common-config";
+export type { MonitoringOptions } from "../lib/cluster/monitoring/files";
 export type { OnDestroy } from "../lib/cluster/on-destroy";
 export type {
   BackupEngine,

@@ -1,5 +1,8 @@
 import { Annotations, Aspects, Lazy, TerraformStack, type ITerraformDependable } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
+import { DEFAULT_PORTS } from "../lib/cluster/defaults";
+import { hostPort } from "../lib/cluster/host";
+import { monitoringFiles, type MonitoringOptions } from "../lib/cluster/monitoring/files";
 import type { RoleName } from "../lib/cluster/spec";
 import { MilvusClusterResource, type MilvusClusterResourceConfig } from "./bindings/milvus-cluster-resource";
 import { MilvusCredentials } from "./bindings/milvus-credentials";
@@ -116,6 +119,24 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
    */
   public get context(): string {
     return this.resource.context;
+  }
+
+  /** Read-only token for Prometheus and the console. An output of it must be `sensitive`. */
+  public get readToken(): string {
+    return this.resource.readToken;
+  }
+
+  /**
+   * What `milvus-onprem monitoring export` writes, by file name: see docs/monitoring.md. Call it after adding the peers. The file `token` is
+   * sensitive.
+   */
+  public monitoringFiles(options: MonitoringOptions = {}): Record<string, string> {
+    const { clusterName: name, caCertPem, readToken: token, peers } = this;
+    if (peers.length === 0)
+      throw new Error(`${this.node.path}: add the peers before calling monitoringFiles`);
+    const port = this.props.ports?.daemon ?? DEFAULT_PORTS.daemon;
+    const endpoints = peers.map(({ address }) => hostPort(address, port));
+    return monitoringFiles({ name, endpoints, caCertPem, token }, options);
   }
 
   /** Name of the peer whose daemon led the others when Terraform last looked. */

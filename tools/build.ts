@@ -9,6 +9,7 @@ import { gzipSync } from "node:zlib";
 import type { BuildOptions, Metafile } from "esbuild";
 import { zipSync } from "fflate";
 import { ARCHIVED } from "../constructs/private/provider-placement";
+import { compileConsole } from "../lib/daemon/console/assets";
 import { PACKED_PROGRAM, PROGRAM } from "../lib/host/own-program";
 import { name, version } from "../package.json";
 import { bundle, PROVIDER } from "./bundle";
@@ -72,15 +73,16 @@ export async function build(): Promise<boolean> {
   if (existsSync(STAMP) && readFileSync(STAMP, "utf8") === from) return false;
   rmSync(DIST, { recursive: true, force: true });
   mkdirSync(DIST, { recursive: true });
-  const [provider, cli] = await Promise.all([
+  const [provider, cli, { metafile: page }] = await Promise.all([
     executable("lib/provider/main.ts", "terraform-provider-milvus", PROVIDER),
     executable("lib/cli/main.ts", PROGRAM),
+    compileConsole(),
     library(),
   ]);
   // For the folder of each provider. It is compressed here, because its hash is in lock files, and compressors differ.
   writeFileSync(join(DIST, PACKED_PROGRAM), gzipSync(readFileSync(join(DIST, PROGRAM)), { level: 9 }));
   writeFileSync(join(DIST, "terraform-provider-milvus.zip"), providerArchive());
-  writeFileSync(join(DIST, "THIRD-PARTY-LICENSES.txt"), licences([provider, cli]));
+  writeFileSync(join(DIST, "THIRD-PARTY-LICENSES.txt"), licences([provider, cli, page]));
   writeFileSync(STAMP, from);
   return true;
 }

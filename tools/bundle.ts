@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { build, type BuildOptions, type Metafile, type Plugin } from "esbuild";
 import { Root } from "protobufjs";
+import { consoleAssets } from "../lib/daemon/console/assets";
 
 /**
  * First lines of the provider's bundle. They work in both `sh` and Node, so that users get a clear message if Node is missing or too old.
@@ -53,7 +54,13 @@ export async function bundle(entry: string, outfile: string, options: BuildOptio
     legalComments: "none",
     logLevel: "warning",
     loader: { ".gz": "base64" },
-    plugins: [withoutNativeModules, withoutBulkWriter, withEmbeddedEtcdProto, withEmbeddedDocsScript],
+    plugins: [
+      withoutNativeModules,
+      withoutBulkWriter,
+      withEmbeddedEtcdProto,
+      withEmbeddedDocsScript,
+      withCompiledConsole,
+    ],
     ...options,
     metafile: true,
   });
@@ -107,6 +114,16 @@ const withEmbeddedDocsScript: Plugin = {
         export const docsScript = async () => Buffer.from(script, "base64");`,
       loader: "js",
       resolveDir: dirname(path),
+    }));
+  },
+};
+
+const withCompiledConsole: Plugin = {
+  name: "with-compiled-console",
+  setup(esbuild) {
+    esbuild.onLoad({ filter: /[\\/]daemon[\\/]console[\\/]assets\.ts$/ }, async () => ({
+      contents: `export const consoleAssets = async () => (${JSON.stringify(await consoleAssets())});`,
+      loader: "js",
     }));
   },
 };

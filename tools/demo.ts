@@ -38,6 +38,10 @@ async function main(): Promise<void> {
   await status(centre);
   console.log(`\nA search through ${endpoints[0]}, ${await searchColours(endpoints[0]!, password)}`);
   console.log(howToGoOn(centre, example, endpoints));
+  const link = await cli(centre, "console", "--no-tunnel");
+  console.log(
+    `\nThe console, for one login within five minutes ("milvus-onprem console" on a VM prints another link):\n${link}`,
+  );
 }
 
 /** Otherwise the deployment would upgrade or downgrade the earlier cluster, or find its VMs in use. */
@@ -85,7 +89,7 @@ function addVirtualIp({ inventory, lab }: DataCentre): void {
   );
 }
 
-async function status({ lab }: DataCentre): Promise<void> {
+function cli({ lab }: DataCentre, ...args: string[]): Promise<string> {
   const vm = lab.vm(1);
   const ssh = [
     "--ssh",
@@ -95,8 +99,12 @@ async function status({ lab }: DataCentre): Promise<void> {
     "--host-key",
     vm.hostKey,
   ];
+  return captured(join(ROOT, "dist/milvus-onprem"), [...args, ...ssh]);
+}
+
+async function status(centre: DataCentre): Promise<void> {
   // Throws unless the cluster is healthy.
-  const text = await captured(join(ROOT, "dist/milvus-onprem"), ["status", ...ssh]);
+  const text = await cli(centre, "status");
   console.error(text);
   console.log(`\n${text.split("\n").slice(0, STATUS_LINES).join("\n")}`);
 }

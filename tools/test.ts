@@ -44,6 +44,7 @@ const SHARING = [
   "test/lab/backups",
   "test/lab/change",
   "test/lab/repair",
+  "test/lab/observability",
   "test/faults/silence",
   "test/faults/virtual-ip",
   "test/faults/partial",
@@ -191,6 +192,7 @@ async function main(): Promise<void> {
   if (!only && !lab) {
     const checks = [
       check("types", CHECKER, ["--noEmit"]),
+      check("console's types", CHECKER, ["--project", "lib/console"]),
       check("eslint", bin("eslint"), ["."]),
       check("imports", bin("depcruise"), ["lib", "constructs"]),
       check("prettier", bin("prettier"), ["--check", "--log-level", "warn", "."]),

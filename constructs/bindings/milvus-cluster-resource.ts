@@ -89,6 +89,11 @@ export class MilvusClusterResource extends MilvusResource {
     return this.getStringAttribute("context");
   }
 
+  /** Read-only token of the daemons' API. Sensitive. */
+  public get readToken(): string {
+    return this.getStringAttribute("read_token");
+  }
+
   /** Name of the peer whose daemon leads the others. */
   public get leader(): string {
     return this.getStringAttribute("leader");

@@ -1,6 +1,7 @@
 import type { Duplex, Readable } from "node:stream";
 import type { Call } from "./exchange";
 import { followJobLog } from "./job-log";
+import type { ConsoleCode, HostReply, ReadTokenReply } from "./observability";
 import { RescueClient } from "./rescue";
 import { isPinned } from "./token";
 import { Transport, type OpenAnswer, type TransportOptions } from "./transport";
@@ -175,6 +176,18 @@ export class DaemonClient {
     return this.json("GET", "/loaded");
   }
 
+  consoleCode(readOnly?: boolean): Promise<ConsoleCode> {
+    return this.json("POST", "/console/codes", { readOnly });
+  }
+
+  readToken(validSeconds?: number): Promise<ReadTokenReply> {
+    return this.json("POST", "/read-token", { validSeconds });
+  }
+
+  host(peer?: string): Promise<HostReply> {
+    return this.json("GET", `/host${query({ peer })}`);
+  }
+
   /** In Prometheus' text format. */
   metrics(): Promise<string> {
     return this.transport.text({ method: "GET", path: "/metrics" }, this.quickMs());
@@ -183,7 +196,7 @@ export class DaemonClient {
   /** A component's log as text; with `follow`, until the signal fires or the stream is destroyed. */
   async logs(
     component: string,
-    o: { peer?: string; tail?: number; follow?: boolean; signal?: AbortSignal } = {},
+    o: { peer?: string; tail?: number; sinceSeconds?: number; follow?: boolean; signal?: AbortSignal } = {},
   ): Promise<Readable> {
     const { signal, ...given } = o;
     const path = `/logs/${encodeURIComponent(component)}${query(given)}`;

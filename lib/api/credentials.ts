@@ -23,14 +23,14 @@ export function newSecrets(): ClusterSecrets {
     minioUser: newUser(),
     minioPassword: newPassword(),
     pulsarTokenKey,
-    pulsarToken: signedToken(PULSAR_ROLE, pulsarTokenKey),
+    pulsarToken: signedToken({ sub: PULSAR_ROLE }, pulsarTokenKey),
   };
 }
 
-/** A JWT (RFC 7519) with HS256 that never expires. The key is the text itself, because Pulsar doesn't decode its key file. */
-function signedToken(sub: string, key: string): string {
+/** A JWT (RFC 7519) with HS256. The key is the text itself, because Pulsar doesn't decode its key file. */
+export function signedToken(claims: object, key: string): string {
   const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString("base64url");
-  const text = `${part({ alg: "HS256", typ: "JWT" })}.${part({ sub })}`;
+  const text = `${part({ alg: "HS256", typ: "JWT" })}.${part(claims)}`;
   const signature = createHmac("sha256", key).update(text).digest("base64url");
   return `${text}.${signature}`;
 }

@@ -276,8 +276,39 @@ export interface PeerStatus {
   probeError?: string;
   /** What its VM is short of; absent if nothing. */
   pressure?: Resource[];
+  /** Of its VM. Absent from older daemons. */
+  memory?: Memory;
+  /** Firing alerts that it knows of: its own, and cluster-wide ones. Absent if there are none. */
+  alerts?: OpenAlert[];
   /** Why it didn't answer. */
   error?: string;
+}
+
+export interface Memory {
+  totalBytes: number;
+  availableBytes: number;
+}
+
+export type Severity = "critical" | "warning" | "info";
+
+export interface OpenAlert {
+  name: string;
+  severity: Severity;
+  /** As it was when the alert fired. */
+  summary: string;
+  /** When the condition began, ISO 8601. */
+  since: string;
+  /** What it is about: `node`, `component`, `disk` … */
+  labels: Record<string, string>;
+}
+
+/** An alert that has fired or was resolved. */
+export interface AlertEvent extends Pick<OpenAlert, "name" | "severity" | "summary"> {
+  /** ISO 8601, by the clock of the peer that raised it. */
+  at: string;
+  peer: string;
+  /** Name of the alert that this one ends. */
+  resolves?: string;
 }
 
 export type Resource = "cpu" | "memory" | "io";
@@ -323,6 +354,8 @@ export interface ActionEvent {
 export interface EventsReply {
   /** Oldest first. */
   events: ActionEvent[];
+  /** Oldest first. Absent from older daemons. */
+  alerts?: AlertEvent[];
   /** Peers whose events are missing, each with the reason. */
   missing: { peer: string; reason: string }[];
 }

@@ -14,17 +14,18 @@ export interface Asked<O> {
 
 /**
  * Makes a command ask a cluster. With --ssh, the same command runs on that peer instead. `run` gets the command's arguments and
- * returns the exit code.
+ * returns the exit code. `overSsh` replaces that for a command whose result belongs on this machine.
  */
 export function clusterCommand<O = object>(
   command: Command,
   run: (asked: Asked<O>, ...args: (string | undefined)[]) => Promise<number>,
+  overSsh = (o: O & ClusterCommandOptions): Promise<number> => runRemotely(forwarded(command), o),
 ): Command {
   return clusterOptions(command).action(async () => {
     const o = command.opts<O & ClusterCommandOptions>();
     if (isRemote(o)) {
       if (o.context !== undefined) throw new UsageError("give --context or --ssh, not both");
-      process.exitCode = await runRemotely(forwarded(command), o);
+      process.exitCode = await overSsh(o);
     } else {
       const cluster = await connectCluster(o);
       process.exitCode = await run({ cluster, o }, ...(command.processedArgs as (string | undefined)[]));

@@ -5,8 +5,10 @@ import { addBackups } from "./commands/backups";
 import { addBundle } from "./commands/bundle";
 import { addChange, addUnfinished } from "./commands/change";
 import { addCompletion } from "./commands/completion";
+import { addConsole } from "./commands/console";
 import { addContext } from "./commands/context";
 import { addCreateBackup } from "./commands/create-backup";
+import { addDiagnose } from "./commands/diagnose";
 import { addElsewhere } from "./commands/elsewhere";
 import { addEvents } from "./commands/events";
 import { addExportBackup } from "./commands/export-backup";
@@ -19,8 +21,10 @@ import { addJoin } from "./commands/join";
 import { addJoinToken } from "./commands/join-token";
 import { addLogs } from "./commands/logs";
 import { addMaintenance } from "./commands/maintenance";
+import { addMonitoring } from "./commands/monitoring";
 import { addPause } from "./commands/pause";
 import { addPreflight } from "./commands/preflight";
+import { addReadToken } from "./commands/read-token";
 import { addRenewCertificates } from "./commands/renew-certificates";
 import { addRescue } from "./commands/rescue";
 import { addRestoreBackup } from "./commands/restore-backup";
@@ -58,6 +62,7 @@ const COMMANDS = [
   addTeardown,
   addBundle,
   addStatus,
+  addConsole,
   addWait,
   addSmoke,
   addFailoverTest,
@@ -65,6 +70,8 @@ const COMMANDS = [
   addPs,
   addLogs,
   addEvents,
+  addDiagnose,
+  addMonitoring,
   addJobs,
   addReview,
   addChange,
@@ -82,6 +89,7 @@ const COMMANDS = [
   addPause,
   addBackupEtcd,
   addRotateToken,
+  addReadToken,
   addMaintenance,
   addStepDown,
   addRescue,

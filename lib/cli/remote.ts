@@ -13,39 +13,42 @@ class LostMidway extends Error {}
  * Runs the same command on the first peer that answers, and passes on what it prints and how it ends.
  * Returns its exit code.
  */
-export async function runRemotely(args: readonly string[], o: RemoteOptions): Promise<number> {
-  const targets = await sshTargets(o);
+export function runRemotely(args: readonly string[], o: RemoteOptions): Promise<number> {
+  return onFirstPeer(o, async (host) => {
+    const { code, stderr } = await passedOn(host, args);
+    if (CANNOT_RUN.has(code)) throw new Error(`${host.target}: ${stderr.trim() || `exit code ${code}`}`);
+    return code;
+  });
+}
+
+/** Tries each --ssh in turn, until `work` succeeds there. */
+export async function onFirstPeer<T>(o: RemoteOptions, work: (host: Host) => Promise<T>): Promise<T> {
   const problems: string[] = [];
-  for (const target of targets) {
-    const code = await runOn(target, args).catch((error: unknown) => {
+  for (const target of await sshTargets(o)) {
+    try {
+      const host = await connect(target);
+      return await work(host).finally(() => host.close());
+    } catch (error) {
       if (error instanceof LostMidway) throw error;
       problems.push((error as Error).message);
-      return undefined;
-    });
-    if (code !== undefined) return code;
+    }
   }
   throw new Error(`could not run the command on any peer:\n  ${problems.join("\n  ")}`);
 }
 
-async function runOn(target: SshOptions, args: readonly string[]): Promise<number> {
+async function connect(target: SshOptions): Promise<Host> {
   const host = await Host.connect(target);
-  try {
-    if (target.hostKey === undefined) {
-      process.stderr.write(
-        `warning: ${host.target} has an unknown host key, which was not checked; pin it with --host-key '${host.hostKey}'\n`,
-      );
-    }
-    if (target.jump && target.jump.hostKey === undefined) {
-      process.stderr.write(
-        `warning: the jump host's key was not checked; pin it with --jump-host-key '${host.jumpHostKey}'\n`,
-      );
-    }
-    const { code, stderr } = await passedOn(host, args);
-    if (CANNOT_RUN.has(code)) throw new Error(`${host.target}: ${stderr.trim() || `exit code ${code}`}`);
-    return code;
-  } finally {
-    host.close();
+  if (target.hostKey === undefined) {
+    process.stderr.write(
+      `warning: ${host.target} has an unknown host key, which was not checked; pin it with --host-key '${host.hostKey}'\n`,
+    );
   }
+  if (target.jump && target.jump.hostKey === undefined) {
+    process.stderr.write(
+      `warning: the jump host's key was not checked; pin it with --jump-host-key '${host.jumpHostKey}'\n`,
+    );
+  }
+  return host;
 }
 
 async function passedOn(host: Host, args: readonly string[]): Promise<RunResult> {

@@ -1,3 +1,4 @@
+import type { Readable } from "node:stream";
 import { version } from "../../package.json";
 import { peerClient } from "../api/peers";
 import type {
@@ -12,6 +13,7 @@ import { secretsId } from "../cluster/secrets";
 import type { ClusterSpec } from "../cluster/spec";
 import { specDigest } from "../util/digest";
 import { Conflict } from "../util/errors";
+import { HttpClient } from "../util/http";
 import type { Log } from "../util/log";
 import type { Redactor } from "../util/redact";
 import { Serial } from "../util/serial";
@@ -21,15 +23,18 @@ import type { Route } from "./api/route";
 import { backupRoutes } from "./api/routes/backups";
 import { certificateRoutes } from "./api/routes/certificates";
 import { clusterRoutes } from "./api/routes/cluster";
+import { consoleRoutes } from "./api/routes/console";
 import { imageRoutes } from "./api/routes/images";
 import { internalRoutes } from "./api/routes/internal";
 import { jobRoutes } from "./api/routes/jobs";
 import { joinRoutes } from "./api/routes/join";
 import { metricsRoutes } from "./api/routes/metrics";
+import { monitoringRoutes } from "./api/routes/monitoring";
 import { type PeerActions, peerRoutes } from "./api/routes/peer";
 import { rescueRoutes } from "./api/routes/rescue";
 import { supervisorRoutes } from "./api/routes/supervisor";
 import type { DaemonConfig } from "./config";
+import { LimitedAccess } from "./console/access";
 import { EXECUTORS } from "./forming";
 import { Formation } from "./forming/formation";
 import type { HostAdapters } from "./host";
@@ -41,6 +46,7 @@ import { SecretsFile, type StoredSecrets } from "./identity/secrets";
 import { TokenInForce } from "./identity/token";
 import { JOB_TYPES } from "./jobs/types";
 import { JoinService } from "./joining/join-service";
+import { scrapeComponent } from "./metrics/components";
 import { RescueDesk } from "./rescue/desk";
 import { Runtime } from "./runtime";
 import { StateStore } from "./state";
@@ -74,6 +80,7 @@ export class Daemon implements PeerActions {
   private readonly renewal: Renewal;
   /** Which bearer token the API accepts. */
   readonly token: TokenInForce;
+  readonly access: LimitedAccess;
   readonly certificates: OwnCertificates;
   /** Whose certificates the API accepts. */
   readonly peers: KnownPeers;
@@ -87,6 +94,8 @@ export class Daemon implements PeerActions {
     const { docker } = o.host;
     const onChange = (sentence: string): void => log.info(sentence);
     this.token = new TokenInForce({ config, onChange });
+    const tokenSha256 = (): string => this.token.sha256;
+    this.access = new LimitedAccess({ config, secrets, tokenSha256, spec: () => this.state.current.spec });
     this.certificates = new OwnCertificates({ config, docker, secrets, onChange });
     this.peers = new KnownPeers({
       own: () => config.tls.cert,
@@ -132,7 +141,7 @@ export class Daemon implements PeerActions {
         form: (request) => this.form(request),
         formProgress: async () => this.formProgress(),
       },
-      tokenSha256: () => this.token.sha256,
+      tokenSha256,
       state: () => this.state.current,
       cluster: () => this.member(),
     });
@@ -170,7 +179,7 @@ export class Daemon implements PeerActions {
   }
 
   routes(): Route[] {
-    const { o, certificates } = this;
+    const { o, certificates, access, view } = this;
     const { config, host } = o;
     const cluster = (): Runtime | undefined => this.runtime;
     return [
@@ -181,6 +190,14 @@ export class Daemon implements PeerActions {
         status: () => this.view.status(false),
         cluster: () => this.runtime?.metricSources(),
       }),
+      ...monitoringRoutes({
+        spec: () => view.formed().spec,
+        newReadToken: (validSeconds) => access.newReadToken(validSeconds),
+        scrape: (component, signal) => this.scrape(component, signal),
+        probes: () => this.runtime?.snapshot?.probes ?? [],
+        host: (peer) => view.host(peer),
+      }),
+      ...consoleRoutes({ config, access, leader: () => view.leaderClient() }),
       ...supervisorRoutes({ config, spec: () => this.state.current.spec, cluster: () => this.member() }),
       ...peerRoutes(this),
       ...certificateRoutes(certificates),
@@ -343,6 +360,20 @@ export class Daemon implements PeerActions {
     this.removalWatch = undefined;
     await this.runtime?.close(stays);
     this.runtime = undefined;
+  }
+
+  private async scrape(component: string, signal: AbortSignal): Promise<Readable> {
+    const { identity, tls } = this.o.config;
+    const { spec } = this.view.formed();
+    const stored = await this.secrets.load();
+    const secrets = [stored, stored?.next].flatMap((set) => set?.cluster ?? []);
+    return scrapeComponent(component, {
+      spec,
+      self: identity.name,
+      http: new HttpClient(tls),
+      secrets,
+      signal,
+    });
   }
 
   private member(): Runtime {

@@ -23,6 +23,7 @@ export async function runDaemon(): Promise<void> {
     tokenSha256: () => daemon.token.sha256,
     isMember: (certificate) => daemon.peers.isMember(certificate),
     isJoinToken: (token) => daemon.isJoinToken(token),
+    roleOf: (headers) => daemon.access.roleOf(headers),
     redactor,
     log,
     tls: config.tls,

@@ -301,6 +301,7 @@ export class Runtime {
       log,
       redactor,
       format: () => this.spec.control.alertFormat,
+      onRaise: (alert) => events.recordAlert(alert),
       // Without this peer's certificate, and with public CAs, because the receiver is outside the cluster.
       webhook: url ? new Webhook({ url, http: new HttpClient(), log }) : undefined,
     }));

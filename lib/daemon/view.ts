@@ -1,6 +1,8 @@
 import type { Readable } from "node:stream";
 import { isDeepStrictEqual } from "node:util";
 import { version } from "../../package.json";
+import type { DaemonClient } from "../api/client";
+import type { HostReply } from "../api/observability";
 import { peerClient } from "../api/peers";
 import type {
   CaReply,
@@ -16,9 +18,10 @@ import type {
 import { clientAddress, hostPort, peerOf } from "../cluster/host";
 import type { ClusterSpec } from "../cluster/spec";
 import { Cached } from "../util/cached";
-import { Conflict, NotFound } from "../util/errors";
+import { Conflict, NotFound, Unavailable } from "../util/errors";
 import type { Redactor } from "../util/redact";
 import { within } from "../util/wait";
+import { openAlert } from "./alerts/alert";
 import type { Leadership } from "./api/leadership";
 import type { AtRevision, ClusterActions, LogsRequest } from "./api/routes/cluster";
 import type { DaemonConfig } from "./config";
@@ -28,6 +31,7 @@ import type { Runtime } from "./runtime";
 import type { DaemonState } from "./state";
 import { clusterStatus, supervisedState, type ClusterView } from "./status/cluster";
 import { clusterDrift, type DriftView, localDrift } from "./status/drift";
+import { hostFacts, hostMemory } from "./status/host";
 import { loadedAt } from "./status/loaded";
 import { localStatus } from "./status/local";
 import { ownHealth } from "./status/own-health";
@@ -46,11 +50,11 @@ export interface ViewOptions {
   readonly waitingFor: () => string | undefined;
 }
 
-/** Time for another peer to answer, or to start sending a log. */
+/** Time for another peer to answer. */
 const ASK_MS = 2_000;
 /** Time for a peer to compare its files and containers with the spec. */
 const COMPARE_MS = 6_000;
-const LOGS_MS = 10_000;
+const FORWARD_MS = 10_000;
 /** Short, because a plan waits for the answer, but doesn't need it. */
 const LOADED_MS = 4_000;
 
@@ -157,10 +161,26 @@ export class View implements ClusterActions {
     if (peer === undefined || peer === config.identity.name) {
       return redactor.stream(await host.docker.compose.logs(component, o));
     }
+    return this.daemonOf(peer).logs(component, { ...o, tail: o.tail === "all" ? undefined : o.tail });
+  }
+
+  async host(peer: string | undefined): Promise<HostReply> {
+    const { config, host, redactor } = this.o;
+    if (peer !== undefined && peer !== config.identity.name) return this.daemonOf(peer).host();
+    return redactor.json(await hostFacts(host.docker));
+  }
+
+  async leaderClient(): Promise<DaemonClient> {
+    const leader = this.member().leader();
+    if (leader) return this.daemonOf(leader.peer);
+    throw new Unavailable("there is no leader: etcd has no quorum, or an election is in progress; try again");
+  }
+
+  private daemonOf(peer: string): DaemonClient {
     const { spec } = this.o.state();
     const found = spec?.peers.find((p) => p.name === peer);
     if (!spec || !found) throw new NotFound(`there is no peer "${peer}" in this cluster`);
-    return peerClient(found, spec.ports.daemon, config.tls, LOGS_MS).logs(component, o);
+    return peerClient(found, spec.ports.daemon, this.o.config.tls, FORWARD_MS);
   }
 
   private look(localOnly: boolean): Promise<StatusReply> {
@@ -184,6 +204,8 @@ export class View implements ClusterActions {
           adapters: runtime?.adapters,
           drives: runtime?.drives.own,
           snapshot: runtime?.snapshot,
+          memory: hostMemory(),
+          alerts: runtime?.snapshot?.firing.map((firing) => this.o.redactor.json(openAlert(firing))),
           firewallError: runtime?.adapters.firewall.problem,
           stopped,
         }),
@@ -205,7 +227,7 @@ export class View implements ClusterActions {
   }
 
   /** The spec that this peer uses, once the cluster is formed. */
-  private formed(): { spec: ClusterSpec; generation: number } {
+  formed(): { spec: ClusterSpec; generation: number } {
     const { spec, generation } = this.o.state();
     if (!spec || generation === undefined) throw new Conflict("the cluster is not formed yet: see GET /form");
     return { spec, generation };

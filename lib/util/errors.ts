@@ -6,6 +6,11 @@ export class BadRequest extends Error {
   readonly statusCode = 400;
 }
 
+/** The credential is wrong (401). */
+export class Unauthorized extends Error {
+  readonly statusCode = 401;
+}
+
 /** There is no such thing (404). */
 export class NotFound extends Error {
   readonly statusCode = 404;

@@ -42,6 +42,13 @@ export class HttpClient implements Http {
     return this.send({ method: "GET", url, timeoutMs });
   }
 
+  /** For responses of any size: the caller reads or destroys the result. */
+  open(url: string, headers: HttpRequest["headers"], signal: AbortSignal): Promise<http.IncomingMessage> {
+    return new Promise((resolve, reject) =>
+      this.request(url, { headers, signal }, resolve).on("error", reject).end(),
+    );
+  }
+
   send({ method, url, headers, body, timeoutMs }: HttpRequest): Promise<HttpAnswer> {
     let timer: NodeJS.Timeout | undefined;
     return new Promise<HttpAnswer>((resolve, reject) => {
@@ -52,11 +59,19 @@ export class HttpClient implements Http {
         response.on("error", reject);
         response.on("end", () => resolve({ status: response.statusCode ?? 0, body: text }));
       };
-      const request = url.startsWith("https:")
-        ? https.request(url, { method, headers, agent: this.agents.https, ...this.tls }, receive)
-        : http.request(url, { method, headers, agent: this.agents.http }, receive);
+      const request = this.request(url, { method, headers }, receive);
       request.on("error", reject).end(body);
       timer = setTimeout(() => request.destroy(new HttpTimeout(`no answer in ${timeoutMs} ms`)), timeoutMs);
     }).finally(() => clearTimeout(timer));
+  }
+
+  private request(
+    url: string,
+    o: http.RequestOptions,
+    receive: (response: http.IncomingMessage) => void,
+  ): http.ClientRequest {
+    return url.startsWith("https:")
+      ? https.request(url, { ...o, agent: this.agents.https, ...this.tls }, receive)
+      : http.request(url, { ...o, agent: this.agents.http }, receive);
   }
 }

@@ -71,7 +71,7 @@ function urlsText({ virtualIp, peers }: Urls): string {
   const rows = peers.flatMap((p) => {
     const offers = [
       ["Milvus (load balancer)", p.loadBalancer],
-      ["daemon API", p.daemon],
+      ["console and daemon API", p.daemon],
       ["daemon API, documentation", p.apiDocs],
       ...(p.minioConsole ? [["MinIO console (on the peer)", p.minioConsole]] : []),
       ...Object.entries(p.metrics).map(([role, url]) => [`metrics of ${role}`, url]),

@@ -63,7 +63,17 @@ export interface ClusterChange {
 
 const COMPUTED = ["rollout", "drift", "resilience", "links", "rendered"] as const;
 const SHOWN: readonly string[] = [...SPEC_ATTRIBUTES, ...COMPUTED, "deletion_protection", "on_destroy"];
-const SEEN = ["id", "endpoint", "endpoints", "context", "leader", "generation", "status", ...COMPUTED];
+const SEEN = [
+  "id",
+  "endpoint",
+  "endpoints",
+  "context",
+  "read_token",
+  "leader",
+  "generation",
+  "status",
+  ...COMPUTED,
+];
 
 export function clusterChange({ address, deposed, change }: ResourceChange): ClusterChange {
   const { actions, before, after } = change;

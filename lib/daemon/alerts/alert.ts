@@ -1,3 +1,6 @@
+import { z } from "zod";
+import type { OpenAlert, Severity } from "../../api/wire";
+
 export type AlertName =
   | "PEER_DOWN_ALERT"
   | "PEER_UP_ALERT"
@@ -37,8 +40,6 @@ export type AlertName =
   | "JOB_CRASH_ALERT"
   | "RECORD_FORGED_ALERT";
 
-export type Severity = "critical" | "warning" | "info";
-
 /** Something that a person on call wants to know; see docs/alerts.md. Holds no secret. */
 export interface Alert {
   readonly name: AlertName;
@@ -53,6 +54,26 @@ export interface Alert {
   readonly resolves?: AlertName;
   /** Of that alert. @default "critical" */
   readonly resolvedSeverity?: Severity;
+}
+
+export type FiringAlert = z.infer<typeof firingAlert>;
+export const firingAlert = z.object({
+  alert: z.object({
+    name: z.string(),
+    severity: z.enum(["critical", "warning", "info"]),
+    fields: z.record(z.string(), z.union([z.string(), z.number()])),
+    summary: z.string(),
+  }) as z.ZodType<Alert>,
+  /** When the condition began, in milliseconds since 1970. */
+  since: z.number(),
+  level: z.number(),
+  isClusterWide: z.boolean(),
+  /** False if another peer has raised it. */
+  isOwn: z.boolean(),
+});
+
+export function openAlert({ alert: { name, severity, summary, fields }, since }: FiringAlert): OpenAlert {
+  return { name, severity, summary, since: new Date(since).toISOString(), labels: identityOf(fields) };
 }
 
 /** Takes alerts; never blocks and never throws. */

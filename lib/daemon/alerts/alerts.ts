@@ -11,6 +11,7 @@ export interface AlertsOptions {
   readonly redactor: Redactor;
   readonly format: () => AlertFormat;
   readonly webhook?: Webhook;
+  readonly onRaise?: (alert: Alert) => void;
   /** @default - stdout */
   readonly write?: (line: string) => void;
 }
@@ -23,6 +24,7 @@ export class Alerts implements AlertSink {
     const { cluster, log, redactor, format, webhook, write = toStdout } = this.o;
     write(`${redactor.text(alertLine(alert))}\n`);
     log.warn({ alert: alert.name, ...alert.fields }, alert.summary);
+    this.o.onRaise?.(alert);
     webhook?.post(redactor.text(JSON.stringify(PAYLOADS[format()](alert, cluster))));
   }
 

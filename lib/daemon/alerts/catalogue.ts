@@ -18,7 +18,7 @@ const scheduledSummary = (what: Scheduled) => (of: Record<string, string>) =>
   of[what] ? `the scheduled ${what} ${of[what]} was made` : `${what}s are no longer scheduled`;
 
 /** How each lasting alert ends. */
-const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
+export const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
   PEER_DOWN_ALERT: [
     "PEER_UP_ALERT",
     "was_down",

@@ -1,6 +1,5 @@
-import { z } from "zod";
 import type { ClusterSnapshot } from "../supervisor/snapshot";
-import { type Alert, type AlertName, type AlertSink, identityOf } from "./alert";
+import { type Alert, type AlertName, type AlertSink, type FiringAlert, identityOf } from "./alert";
 import { resolution } from "./catalogue";
 
 /** Alertmanager ends an alert a day after it was posted. */
@@ -22,22 +21,6 @@ export interface Condition {
 
 /** Conditions by the name of their alert. Undefined if the snapshot doesn't say: such alerts stay as they are. */
 export type Conditions = Partial<Record<AlertName, readonly Condition[] | undefined>>;
-
-export type FiringAlert = z.infer<typeof firingAlert>;
-export const firingAlert = z.object({
-  alert: z.object({
-    name: z.string(),
-    severity: z.enum(["critical", "warning", "info"]),
-    fields: z.record(z.string(), z.union([z.string(), z.number()])),
-    summary: z.string(),
-  }) as z.ZodType<Alert>,
-  /** When the condition began, in milliseconds since 1970. */
-  since: z.number(),
-  level: z.number(),
-  isClusterWide: z.boolean(),
-  /** False if another peer has raised it. */
-  isOwn: z.boolean(),
-});
 
 interface Tracked {
   readonly name: AlertName;

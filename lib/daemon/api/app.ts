@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { Log } from "../../util/log";
 import type { Redactor } from "../../util/redact";
-import { refusalOf, type Guards } from "./auth";
+import { denialOf, refusalOf, type Guards } from "./auth";
 import { sendToLeader, type Leadership } from "./leadership";
 import { problem, problemOf, retryAfterOf, sendProblem } from "./problem";
 import { BODY_LIMIT, methodsOf, register } from "./registry";
@@ -22,6 +22,9 @@ export interface AppOptions extends Guards {
 
 /** Header by which a request is found in the log; a client may choose it. */
 const REQUEST_ID = "x-request-id";
+
+/** Browsers must not store a response, nor take a log for HTML. A route may override them. */
+const HEADERS = { "cache-control": "no-store", "x-content-type-options": "nosniff" };
 
 /** The daemon's API. It doesn't listen yet, see listen.ts. */
 export function createApp(o: AppOptions): FastifyInstance {
@@ -50,11 +53,16 @@ function requestId(request: { headers: IncomingMessage["headers"] }): string {
 function admit(app: FastifyInstance, o: AppOptions): void {
   const strangers = new Strangers(o, { ...STRANGER_LIMITS, ...o.strangers });
   app.addHook("onRequest", async (request, reply) => {
-    void reply.header(REQUEST_ID, request.id);
+    void reply.headers({ ...HEADERS, [REQUEST_ID]: request.id });
     const { route } = request.routeOptions.config;
     // Strangers must not find out which paths exist.
     const why = await refusalOf(route ?? { access: "member" }, request.raw, o);
-    if (why !== undefined) return strangers.refuse(why, request, reply);
+    if (why !== undefined) {
+      const role = await o.roleOf?.(request.headers);
+      if (!role) return strangers.refuse(why, request, reply);
+      const denial = denialOf(role, route);
+      if (denial !== undefined) return sendProblem(reply, problem(403, denial, request.id));
+    }
     if (route?.access === "open") return strangers.visit(request, reply);
     return route?.leaderOnly ? sendToLeader(o.leadership, request, reply) : undefined;
   });
@@ -80,6 +88,7 @@ function unknown(routes: readonly Route[], request: FastifyRequest, reply: Fasti
 }
 
 function logged({ log }: AppOptions, request: FastifyRequest, reply: FastifyReply): void {
+  if (request.routeOptions.config.route?.isPolled && reply.statusCode === 200) return;
   const { id, method, url, ip } = request;
   const ms = Math.round(reply.elapsedTime);
   log.info({ requestId: id, method, url, ip, status: reply.statusCode, ms }, "request");

@@ -1,7 +1,9 @@
-import { createHash, timingSafeEqual, type X509Certificate } from "node:crypto";
-import type { IncomingMessage } from "node:http";
+import type { X509Certificate } from "node:crypto";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { TLSSocket } from "node:tls";
+import type { Role } from "../../api/observability";
 import { peerNameIn } from "../../api/peer-certificate";
+import { isTokenOf } from "../../api/token";
 import type { Route } from "./route";
 
 export interface Guards {
@@ -11,6 +13,8 @@ export interface Guards {
   readonly isMember: (certificate: X509Certificate) => Promise<boolean>;
   /** Whether a join token is valid. @default - none is */
   readonly isJoinToken?: (token: string) => Promise<boolean>;
+  /** Role of a request's read-only token or console session. @default - there are none */
+  readonly roleOf?: (headers: IncomingHttpHeaders) => Promise<Role | undefined>;
 }
 
 type Asked = Pick<Route, "access" | "formerPeers" | "joinToken">;
@@ -21,8 +25,10 @@ export async function refusalOf(
   request: IncomingMessage,
   { tokenSha256, isMember, isJoinToken }: Guards,
 ): Promise<string | undefined> {
-  if (access === "open" || (access === "member" && hasToken(request, tokenSha256()))) return undefined;
-  if (joinToken && (await isJoinToken?.(bearerToken(request) ?? ""))) return undefined;
+  if (access === "open") return undefined;
+  const token = bearerToken(request.headers);
+  if (access === "member" && token !== undefined && isTokenOf(token, tokenSha256())) return undefined;
+  if (joinToken && (await isJoinToken?.(token ?? ""))) return undefined;
   const certificate = peerCertificateIn(request);
   if (certificate === undefined) return WHAT_TO_SEND[access];
   if (formerPeers || (await isMember(certificate))) return undefined;
@@ -41,14 +47,13 @@ function peerCertificateIn({ socket }: IncomingMessage): X509Certificate | undef
   return certificate && peerNameIn(certificate) !== undefined ? certificate : undefined;
 }
 
-function bearerToken({ headers }: IncomingMessage): string | undefined {
+export function bearerToken(headers: IncomingHttpHeaders): string | undefined {
   return /^Bearer (.+)$/i.exec(headers.authorization ?? "")?.[1];
 }
 
-function hasToken(request: IncomingMessage, tokenSha256: string): boolean {
-  const token = bearerToken(request);
-  if (token === undefined) return false;
-  const given = createHash("sha256").update(token).digest();
-  const known = Buffer.from(tokenSha256, "hex");
-  return known.length === given.length && timingSafeEqual(known, given);
+/** Why a role may not use a route; undefined if it may. */
+export function denialOf(role: Role, route: Pick<Route, "role"> | undefined): string | undefined {
+  if (route?.role === "read" || route?.role === role) return undefined;
+  const what = role === "read" ? "this token or session is read-only" : "the console can't do this";
+  return `${what}: use the cluster's token`;
 }

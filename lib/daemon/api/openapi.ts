@@ -36,6 +36,7 @@ export function openApi(routes: readonly Route[]): Json {
       { name: "jobs", description: "Long operations, which continue even if a daemon dies" },
       { name: "backups", description: "Backups in the object store" },
       { name: "peer", description: "One peer" },
+      { name: "console", description: "The web console" },
       { name: "internal", description: "Requests between daemons" },
     ],
     paths,
@@ -43,6 +44,7 @@ export function openApi(routes: readonly Route[]): Json {
       schemas: registry.schemas,
       securitySchemes: {
         token: { type: "http", scheme: "bearer", description: "The cluster's token" },
+        readToken: { type: "http", scheme: "bearer", description: "A read-only token" },
         certificate: { type: "mutualTLS", description: "A peer's certificate" },
       },
     },
@@ -86,13 +88,13 @@ function toComponents(value: unknown): unknown {
 }
 
 function operation(route: Route, registry: Components): Json {
-  const { summary, description, tag, access, body } = route;
+  const { summary, description, tag, body } = route;
   return {
     operationId: operationId(route),
     summary,
     description,
     tags: [tag],
-    security: security(access),
+    security: security(route),
     parameters: [
       ...parameters("path", route.params, registry),
       ...parameters("query", route.query, registry),
@@ -116,9 +118,10 @@ function operationId({ method, path }: Route): string {
   return method.toLowerCase() + words.map(capital).join("");
 }
 
-function security(access: Route["access"]): Json[] {
+function security({ access, role }: Route): Json[] {
   if (access === "open") return [];
-  return access === "peer" ? [{ certificate: [] }] : [{ token: [] }, { certificate: [] }];
+  if (access === "peer") return [{ certificate: [] }];
+  return [{ token: [] }, { certificate: [] }, ...(role === "read" ? [{ readToken: [] }] : [])];
 }
 
 function parameters(

@@ -1,7 +1,7 @@
 import { STATUS_CODES } from "node:http";
 import type { FastifyReply } from "fastify";
 import { ZodError } from "zod";
-import { DaemonUnreachableError } from "../../api/transport";
+import { DaemonError, DaemonUnreachableError } from "../../api/transport";
 import type { ProblemReply } from "../../api/wire";
 import { Conflict } from "../../util/errors";
 import type { Redactor } from "../../util/redact";
@@ -46,6 +46,8 @@ function statusOf(error: unknown): number {
   if (error instanceof Conflict || error instanceof Changed) return 409;
   // This peer had to ask another one, which doesn't answer.
   if (error instanceof NotLeader || error instanceof DaemonUnreachableError) return 503;
+  // That peer has rejected the client's request, or this peer, or no longer leads.
+  if (error instanceof DaemonError) return [400, 404, 409, 429].includes(error.status) ? error.status : 503;
   const status = (error as { statusCode?: number }).statusCode;
   return status !== undefined && status >= 400 && status < 600 ? status : 500;
 }

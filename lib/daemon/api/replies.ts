@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type {
   ActionEvent,
+  AlertEvent,
   CaReply,
   DriftReply,
   EventsReply,
@@ -94,9 +95,24 @@ export const actionEvent: z.ZodType<ActionEvent> = z
   .object({ at: isoTime, peer: z.string(), action: z.string(), target: z.string(), reason: z.string() })
   .meta({ id: "Event" });
 
+const alert = z.object({
+  name: z.string(),
+  severity: z.enum(["critical", "warning", "info"]),
+  summary: z.string(),
+});
+
+export const alertEvent: z.ZodType<AlertEvent> = alert
+  .extend({
+    at: isoTime,
+    peer: z.string(),
+    resolves: z.string().optional().describe("the alert that it ends"),
+  })
+  .meta({ id: "AlertEvent" });
+
 export const eventsReply: z.ZodType<EventsReply> = z
   .object({
     events: z.array(actionEvent).describe("oldest first"),
+    alerts: z.array(alertEvent).optional().describe("oldest first"),
     missing: z
       .array(z.object({ peer: z.string(), reason: z.string() }))
       .describe("peers that did not respond"),
@@ -186,6 +202,11 @@ const peer = z
       .array(z.enum(["cpu", "memory", "io"]))
       .optional()
       .describe("what its VM is short of"),
+    memory: z.object({ totalBytes: z.number(), availableBytes: z.number() }).optional().describe("of its VM"),
+    alerts: z
+      .array(alert.extend({ since: isoTime, labels: z.record(z.string(), z.string()) }))
+      .optional()
+      .describe("firing alerts that it knows of; several peers may report the same one"),
     firewallError: z.string().optional().describe("why its daemon can't load the firewall"),
     error: z.string().optional().describe("why it could not be asked"),
   })

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { Readable } from "node:stream";
 import type { z } from "zod";
+import type { Role } from "../../api/observability";
 
 /** One operation of the API. Requests are validated with it, and the OpenAPI document is generated from it. */
 export interface Route<P = unknown, Q = unknown, B = unknown> {
@@ -9,13 +10,17 @@ export interface Route<P = unknown, Q = unknown, B = unknown> {
   readonly path: string;
   readonly summary: string;
   readonly description?: string;
-  readonly tag: "cluster" | "jobs" | "backups" | "peer" | "internal";
+  readonly tag: "cluster" | "jobs" | "backups" | "peer" | "console" | "internal";
   /** `open`: anybody. `member`: bearer token or a peer's certificate. `peer`: such a certificate only. */
   readonly access: "open" | "member" | "peer";
   /** Accepts the certificate of a removed peer, too. @default false */
   readonly formerPeers?: true;
   /** Accepts a join token, too. @default false */
   readonly joinToken?: true;
+  /** The least role of a read-only token or console session that it accepts, too. @default - none */
+  readonly role?: Role;
+  /** Consoles or Prometheus poll it, so successful requests aren't logged. @default false */
+  readonly isPolled?: true;
   /** Followers redirect clients to the leader. @default false */
   readonly leaderOnly?: boolean;
   readonly params?: z.ZodType<P>;

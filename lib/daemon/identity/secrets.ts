@@ -1,6 +1,7 @@
 import { createPrivateKey, hkdfSync, X509Certificate } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { TokenSeal } from "../../api/token";
 import type { StagedSecrets } from "../../api/wire";
 import { canonicalJson } from "../../cluster/canonical";
 import { CA_KEY_FILE } from "../../cluster/paths";
@@ -146,4 +147,11 @@ export function derivedKey(
   purpose: string,
 ): Buffer {
   return Buffer.from(hkdfSync("sha256", pulsarTokenKey, "", `milvus-onprem ${purpose}`, 32));
+}
+
+export function readTokenSeal(
+  secrets: Pick<ClusterSecrets, "pulsarTokenKey">,
+  tokenSha256: string,
+): TokenSeal {
+  return { key: derivedKey(secrets, "read-only tokens"), tokenSha256 };
 }

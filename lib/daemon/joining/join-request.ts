@@ -1,5 +1,5 @@
 import { version } from "../../../package.json";
-import { JOIN_TOKEN_LIFE, type JoinTokenSeal, newJoinToken } from "../../api/token";
+import { JOIN_TOKEN_LIFE, type TokenSeal, newJoinToken } from "../../api/token";
 import type { JoinReply, JoinRequest, JoinTerms, JoinTokenReply } from "../../api/wire";
 import { hostPort } from "../../cluster/host";
 import type { PeerIdentity } from "../../cluster/identity";
@@ -77,7 +77,7 @@ export async function certify(
 export function joinTokenSeal(
   secrets: Pick<ClusterSecrets, "pulsarTokenKey">,
   tokenSha256: string,
-): JoinTokenSeal {
+): TokenSeal {
   return { key: derivedKey(secrets, "join"), tokenSha256 };
 }
 
@@ -85,7 +85,7 @@ export function joinTokenSeal(
 export function joinTokenFor(
   { address, daemonPort }: Pick<PeerIdentity, "address" | "daemonPort">,
   caPem: string,
-  seal: JoinTokenSeal,
+  seal: TokenSeal,
   validSeconds = JOIN_TOKEN_LIFE.default,
 ): JoinTokenReply {
   const end = new Date(Date.now() + validSeconds * 1000);

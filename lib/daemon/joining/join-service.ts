@@ -1,6 +1,6 @@
 import type { FormingPeer } from "../../api/forming";
 import { peerClient } from "../../api/peers";
-import { isValidJoinToken, joinTokenEnd, type JoinTokenSeal } from "../../api/token";
+import { isValidJoinToken, joinTokenEnd, type TokenSeal } from "../../api/token";
 import type {
   HealthReply,
   Job,
@@ -114,7 +114,7 @@ export class JoinService {
     await this.file.remove();
   }
 
-  private async seal(): Promise<JoinTokenSeal> {
+  private async seal(): Promise<TokenSeal> {
     const secrets = this.bootstrap?.secrets ?? (await this.o.secrets.load())?.cluster;
     if (!secrets) throw new Conflict(ADMITS_NOBODY);
     return joinTokenSeal(secrets, this.o.tokenSha256());

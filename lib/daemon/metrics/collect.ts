@@ -7,6 +7,7 @@ import type { Store } from "../../etcd/interface";
 import type { MinioNode } from "../../minio/nodes";
 import { etcdClientUrl } from "../../render";
 import { within } from "../../util/wait";
+import { openAlert } from "../alerts/alert";
 import type { DaemonConfig } from "../config";
 import type { OwnCertificates } from "../identity/certificates";
 import type { Snapshot } from "../store/records";
@@ -58,6 +59,7 @@ export async function collect({ config, certificates, status, cluster }: Sources
     components: self?.components ?? [],
     ...(found?.supervisor && supervisorFacts(found.supervisor)),
     hasVirtualIp: whole?.virtualIp && whole.virtualIp.peer === config.identity.name,
+    memory: self?.memory,
     jobs: [...(found?.snapshot?.jobs.values() ?? [])].map((j) => j.value),
     etcd,
     minio: found?.drives ?? [],
@@ -76,6 +78,7 @@ function supervisorFacts(s: ClusterSnapshot): Partial<Facts> {
     worked: state.worked,
     since: state.since.at,
   });
+  const { latencyMs } = s.probes.at(-1) ?? {};
   const operations = serviceStatus(canary, nowMs) && canary.operations;
   return {
     watchdog: containers && {
@@ -83,6 +86,8 @@ function supervisorFacts(s: ClusterSnapshot): Partial<Facts> {
       looping: [...containers.history].flatMap(([name, { streak }]) => (streak?.loop ? [name] : [])),
     },
     service: operations && { read: operation(operations.read), write: operation(operations.write) },
+    probeSeconds: latencyMs === undefined || !operations ? undefined : latencyMs / 1000,
+    alerts: s.firing.map(openAlert),
     disks: s.disks,
     supervisor: {
       paused: s.paused !== undefined,

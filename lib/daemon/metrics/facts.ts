@@ -1,4 +1,4 @@
-import type { ComponentHealth, JobState, Resource, Tolerance } from "../../api/wire";
+import type { ComponentHealth, JobState, Memory, OpenAlert, Resource, Tolerance } from "../../api/wire";
 import type { Disk } from "../../plan/disk";
 import type { LostDrive } from "../../plan/resilience";
 
@@ -31,6 +31,10 @@ export interface Facts {
   readonly service?: Readonly<Record<"read" | "write", OperationFacts>>;
   /** Whether this peer has the virtual IP; undefined where there is none. */
   readonly hasVirtualIp?: boolean;
+  /** Of the slowest probe in the last interval. */
+  readonly probeSeconds?: number;
+  readonly alerts?: readonly OpenAlert[];
+  readonly memory?: Memory;
   readonly jobs: readonly JobFact[];
   readonly etcd?: {
     /** Seconds that a read with quorum took; undefined when it failed. */

@@ -14,12 +14,14 @@ export function metricsText(facts: Facts): Promise<string> {
   control(series, facts);
   service(series, facts);
   supervisor(series, facts);
+  alerts(series, facts);
   components(series, facts);
   jobs(series, facts);
   etcd(series, facts);
   storage(series, facts);
   disks(series, facts);
   tolerance(series, facts);
+  memory(series, facts);
   ownProcess(series, facts);
   return series.text();
 }
@@ -45,7 +47,8 @@ function control(series: Series, { version, node, leads, term, stopped, peers, c
   );
 }
 
-function service(series: Series, { service, hasVirtualIp }: Facts): void {
+function service(series: Series, { service, hasVirtualIp, probeSeconds }: Facts): void {
+  series.one(`${PREFIX}probe_seconds`, "Latency of the slowest recent probe of this peer.", probeSeconds);
   series.one(
     `${PREFIX}virtual_ip`,
     "1 on the peer that has the virtual IP, else 0.",
@@ -85,6 +88,17 @@ function supervisor(series: Series, { supervisor: found }: Facts): void {
     (["cpu", "memory", "io"] as const).map((resource) => [
       { resource },
       Number(found.pressure.includes(resource)),
+    ]),
+  );
+}
+
+function alerts(series: Series, { alerts = [] }: Facts): void {
+  series.gauge(
+    `${PREFIX}alert`,
+    "1 for a firing alert that this peer knows of.",
+    alerts.map(({ name, severity, labels: { node = "", peer = "", component = "", disk = "" } }) => [
+      { alert: name, severity, node, peer, component, disk },
+      1,
     ]),
   );
 }
@@ -161,6 +175,11 @@ function storage(series: Series, { minio }: Facts): void {
     "Drives of a peer that MinIO can use.",
     minio.map(({ peer, drivesOnline }) => [{ peer }, drivesOnline]),
   );
+}
+
+function memory(series: Series, { memory }: Facts): void {
+  series.one(`${PREFIX}memory_size_bytes`, "Memory of this peer's VM.", memory?.totalBytes);
+  series.one(`${PREFIX}memory_available_bytes`, "How much of it is available.", memory?.availableBytes);
 }
 
 /** With the names that all exporters use. */

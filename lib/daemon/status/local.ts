@@ -28,6 +28,8 @@ export interface LocalView {
   readonly drives?: MinioNode;
   readonly snapshot?: Pick<ClusterSnapshot, "disks" | "canary" | "nowMs" | "pressure" | "hung">;
   readonly firewallError?: string;
+  readonly memory?: PeerStatus["memory"];
+  readonly alerts?: PeerStatus["alerts"];
 }
 
 /** Short, so that this peer answers within the deadline of the peer that asks for its status. */
@@ -49,6 +51,8 @@ export async function localStatus(view: LocalView): Promise<PeerStatus> {
     ...(probeError === undefined ? {} : { probeError }),
     ...(service ? { service } : {}),
     ...(pressure?.length ? { pressure: [...pressure] } : {}),
+    ...(view.memory ? { memory: view.memory } : {}),
+    ...(view.alerts?.length ? { alerts: view.alerts } : {}),
     ...(disks ? { disks: [...disks] } : {}),
     ...(drives && drives.lost.length > 0 ? { drives: [...drives.lost] } : {}),
   };

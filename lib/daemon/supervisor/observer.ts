@@ -21,6 +21,7 @@ import { LocalEtcd } from "./local-etcd";
 import { FailureDetector, type Prober } from "./network/failure-detector";
 import type { Heartbeats } from "./network/heartbeats";
 import type { Report } from "./network/report";
+import { withProbe } from "./probe-history";
 import type { ClusterSnapshot } from "./snapshot";
 import type { Tasks } from "./tasks";
 
@@ -71,7 +72,7 @@ export interface ObserverOptions extends Prober {
 /** What the acting parts of the supervisor know. */
 interface Actors
   extends
-    Pick<ClusterSnapshot, "paused" | "containers" | "proxySessionMs">,
+    Pick<ClusterSnapshot, "paused" | "containers" | "proxySessionMs" | "firing">,
     Pick<Report, "virtualIp" | "alerts"> {
   readonly isActiveCoordinator: boolean;
   readonly isBlocked: (peer: string) => boolean;
@@ -88,6 +89,7 @@ export class Observer {
   private stalledMs = -Infinity;
   private disturbedMs = -Infinity;
   private canary: CanaryState = {};
+  private probes: ClusterSnapshot["probes"] = [];
   private drives: ClusterSnapshot["drives"];
   private pressure: ClusterSnapshot["pressure"];
   private isPulsarUp: boolean | undefined;
@@ -170,6 +172,8 @@ export class Observer {
       hung: this.liveness.hung,
       isEtcdLagging: this.etcd.isLagging && hasEtcd(spec, { name: self }),
       canary: this.canary,
+      probes: this.probes,
+      firing: actors.firing,
       schedules: this.o.schedules,
       disks: this.o.disks.disks,
       drives: this.drives,
@@ -244,9 +248,12 @@ export class Observer {
       async () => {
         if (s.stopped) probe.close();
         const inconclusive = (error: unknown): ProbeResult => ({ unclear: messageOf(error) });
+        const startedMs = now();
         const found = s.stopped ? undefined : await probe.run().catch(inconclusive);
         const moment = { ms: now(), at: new Date().toISOString() };
         this.canary = found && !records.cached?.stopped ? afterProbe(this.canary, found, moment) : {};
+        const latencyMs = isServing(this.canary) ? moment.ms - startedMs : undefined;
+        if (this.canary.operations) this.probes = withProbe(this.probes, Date.now(), latencyMs);
       },
     );
   }

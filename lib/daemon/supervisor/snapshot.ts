@@ -1,7 +1,9 @@
+import type { ProbeSample } from "../../api/observability";
 import type { Resource } from "../../api/wire";
 import type { ClusterSpec } from "../../cluster/spec";
 import type { Disk } from "../../plan/disk";
 import type { LostDrive } from "../../plan/resilience";
+import type { FiringAlert } from "../alerts/alert";
 import type { ScheduleStates } from "../backup-schedule";
 import type { OutOfServiceRecord, PauseRecord, Snapshot, StopRecord } from "../store/records";
 import type { CanaryState } from "./canary";
@@ -41,6 +43,9 @@ export interface ClusterSnapshot {
   /** The local etcd member is unhealthy, but others respond. */
   readonly isEtcdLagging: boolean;
   readonly canary: CanaryState;
+  readonly probes: readonly ProbeSample[];
+  /** After the previous tick. */
+  readonly firing: readonly FiringAlert[];
   readonly schedules: ScheduleStates;
   /** Undefined before the first check, as are the following. */
   readonly disks: readonly Disk[] | undefined;

@@ -9,10 +9,10 @@ import type { Store } from "../../etcd/interface";
 import { activeCoordinators, MILVUS_SESSIONS, rolesAt, type Sessions } from "../../milvus/sessions";
 import { PeriodicTask } from "../../util/periodic-task";
 import { messageOf, within } from "../../util/wait";
-import type { AlertSink } from "../alerts/alert";
+import { type AlertSink, firingAlert } from "../alerts/alert";
 import { conditionsOf, resolutionDetails } from "../alerts/rules";
-import { AlertTracker, firingAlert } from "../alerts/tracker";
-import { actionEvent } from "../api/replies";
+import { AlertTracker } from "../alerts/tracker";
+import { actionEvent, alertEvent } from "../api/replies";
 import { Election, type ElectionOptions } from "../election/election";
 import type { ClusterRecords } from "../store/cluster-records";
 import type { ClusterKeys } from "../store/keys";
@@ -44,6 +44,7 @@ export type SupervisorState = z.infer<typeof supervisorState>;
 export const supervisorState = z.object({
   alerts: z.array(firingAlert).readonly(),
   events: z.array(actionEvent).readonly(),
+  alertEvents: z.array(alertEvent).readonly().optional(),
   paused: pauseRecord.optional(),
 });
 
@@ -94,9 +95,10 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
 
   /** Call it before the first tick. */
   async restore(): Promise<void> {
-    const { alerts = [], events = [], paused } = (await this.o.state.load()) ?? {};
+    const { alerts = [], events = [], alertEvents = [], paused } = (await this.o.state.load()) ?? {};
     this.tracker.restore(alerts, this.now());
     this.o.events.list = [...events, ...this.o.events.list];
+    this.o.events.alerts = [...alertEvents, ...this.o.events.alerts];
     this.paused = paused;
   }
 
@@ -108,6 +110,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
       containers: this.watchdog.states,
       virtualIp: this.virtualIp?.holder.report,
       alerts: this.tracker.announced,
+      firing: this.tracker.firing,
       isActiveCoordinator: this.isActiveCoordinator,
       proxySessionMs: this.proxySessionMs,
       isBlocked: (peer) => this.isolation.isBlocked(peer),
@@ -256,9 +259,10 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
   }
 
   private save(): void {
-    const state = { alerts: this.tracker.firing, events: this.o.events.list, paused: this.paused };
-    const { alerts, events, paused } = this.saved ?? {};
-    if (state.alerts === alerts && state.events === events && state.paused === paused) return;
+    const { list: events, alerts: alertEvents } = this.o.events;
+    const state = { alerts: this.tracker.firing, events, alertEvents, paused: this.paused };
+    const names = Object.keys(state) as (keyof SupervisorState)[];
+    if (names.every((name) => state[name] === this.saved?.[name])) return;
     this.tasks.run("saving the supervisor's state", 0, async () => {
       await this.o.state.save(state);
       this.saved = state;

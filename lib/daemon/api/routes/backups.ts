@@ -36,6 +36,7 @@ function listRoute(target: Target): Route {
     ...backup,
     method: "GET",
     path: "/backups",
+    role: "read",
     summary: "Backups in the object store, newest first",
     replies: { 200: { description: "All of them, including unfinished ones", schema: backupList } },
     handle: async ({ signal }) => {
@@ -56,6 +57,7 @@ function showRoute(target: Target): Route {
     ...backup,
     method: "GET",
     path: "/backups/{name}",
+    role: "read",
     params: one,
     summary: "Contents and date of a backup",
     replies: { 200: { description: "Its collections", schema: backupReply } },

@@ -50,7 +50,9 @@ export interface LogsRequest {
   /** @default - this peer */
   readonly peer?: string;
   /** How many of the last lines to send first. */
-  readonly tail: number;
+  readonly tail: number | "all";
+  /** Leaves out older lines. */
+  readonly sinceSeconds?: number;
   /** Keeps sending new lines until the client disconnects. */
   readonly follow: boolean;
   readonly signal: AbortSignal;
@@ -71,7 +73,7 @@ export const readQuery = z.object({
   ),
 });
 
-const name = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, "must be a name");
+export const name = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, "must be a name");
 
 export function clusterRoutes(actions: ClusterActions): Route[] {
   return [
@@ -131,6 +133,8 @@ function statusRoute(actions: ClusterActions): Route {
   return route({
     method: "GET",
     path: "/status",
+    role: "read",
+    isPolled: true,
     joinToken: true,
     summary: "Every peer and component",
     description:
@@ -147,6 +151,7 @@ function leaderRoute(actions: ClusterActions): Route {
   return route({
     method: "GET",
     path: "/leader",
+    role: "read",
     summary: "Leader of the control plane",
     tag: "cluster",
     access: "member",
@@ -177,6 +182,7 @@ function specRoute(actions: ClusterActions): Route {
   return route({
     method: "GET",
     path: "/spec",
+    role: "read",
     joinToken: true,
     summary: "The current spec",
     tag: "cluster",
@@ -222,6 +228,7 @@ function logsRoute(actions: ClusterActions): Route {
   return route({
     method: "GET",
     path: "/logs/{component}",
+    role: "read",
     summary: "Log of a component on one peer",
     description: "Lines as the component wrote them. Any peer can return the logs of the others.",
     tag: "peer",
@@ -234,13 +241,15 @@ function logsRoute(actions: ClusterActions): Route {
         .int()
         .min(0)
         .max(10_000)
-        .default(200)
-        .describe("how many of the last lines to show first"),
+        .optional()
+        .describe("how many of the last lines to show first; default: 200, or all with `sinceSeconds`"),
+      sinceSeconds: z.coerce.number().int().min(1).optional().describe("leave out lines that are older"),
       follow: flag.describe("keep sending new lines until you disconnect"),
     }),
     replies: { 200: { description: "Text, line by line", contentType: "text/plain; charset=utf-8" } },
-    handle: async ({ params, query, signal }) => ({
-      stream: await actions.logs({ ...params, ...query, signal }),
-    }),
+    handle: async ({ params, query, signal }) => {
+      const tail = query.tail ?? (query.sinceSeconds === undefined ? 200 : "all");
+      return { stream: await actions.logs({ ...params, ...query, tail, signal }) };
+    },
   });
 }

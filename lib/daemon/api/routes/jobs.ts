@@ -87,6 +87,8 @@ function listRoute({ cluster }: JobRoutesDeps): Route {
     ...job,
     method: "GET",
     path: "/jobs",
+    role: "read",
+    isPolled: true,
     joinToken: true,
     summary: "Jobs, newest first",
     query: listQuery,
@@ -103,6 +105,7 @@ function typesRoute({ types }: JobRoutesDeps): Route {
     ...job,
     method: "GET",
     path: "/jobs/types",
+    role: "read",
     summary: "Types of jobs, and their params",
     replies: { 200: { description: "All types that this version has", schema: jobTypeReply } },
     handle: async () => ({ body: describe(types) }),
@@ -114,6 +117,8 @@ function showRoute({ cluster }: JobRoutesDeps): Route {
     ...job,
     method: "GET",
     path: "/jobs/{id}",
+    role: "read",
+    isPolled: true,
     joinToken: true,
     summary: "One job",
     params: one,
@@ -145,6 +150,7 @@ function logRoute({ cluster }: JobRoutesDeps): Route {
     ...job,
     method: "GET",
     path: "/jobs/{id}/log",
+    role: "read",
     joinToken: true,
     summary: "A job's log, as server-sent events",
     description:
@@ -158,7 +164,7 @@ function logRoute({ cluster }: JobRoutesDeps): Route {
       const resumed = /^\d{1,9}$/.exec(String(headers["last-event-id"] ?? ""))?.[0];
       const after = resumed === undefined ? query.after : Number(resumed);
       const stream = jobLogStream({ records, job: found.job, after, signal });
-      return { headers: { "cache-control": "no-store" }, stream };
+      return { stream };
     },
   });
 }

@@ -13,6 +13,8 @@ export function metricsRoutes(sources: Sources): Route[] {
     route({
       method: "GET",
       path: "/metrics",
+      role: "read",
+      isPolled: true,
       summary: "Metrics of this peer, for Prometheus",
       tag: "peer",
       access: "member",

@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { peerClient } from "../../../api/peers";
-import type { ActionEvent, EventsReply, Pause } from "../../../api/wire";
+import type { EventsReply, Pause } from "../../../api/wire";
 import type { ClusterSpec } from "../../../cluster/spec";
 import { messageOf } from "../../../util/wait";
 import type { DaemonConfig } from "../../config";
+import type { Events } from "../../supervisor/events";
 import { eventsReply, pauseReply } from "../replies";
 import { route, type Route } from "../route";
 import { flag } from "./cluster";
@@ -15,7 +16,7 @@ export interface SupervisorDeps {
   readonly spec: () => ClusterSpec | undefined;
   /** Throws Conflict while this peer is in no cluster. */
   readonly cluster: () => {
-    readonly events: { readonly list: readonly ActionEvent[] };
+    readonly events: Pick<Events, "list" | "alerts">;
     setPause(pause: Pause | undefined): Promise<Pause | undefined>;
   };
 }
@@ -30,8 +31,10 @@ export function supervisorRoutes(deps: SupervisorDeps): Route[] {
       ...common,
       method: "GET",
       path: "/events",
-      summary: "Automatic actions, with their reasons",
-      description: "Each peer keeps its last 500.",
+      role: "read",
+      isPolled: true,
+      summary: "Automatic actions with their reasons, and alerts",
+      description: "Each peer keeps its last 500 of each.",
       query: z.object({ local: flag.describe("this peer alone") }),
       replies: { 200: { description: "The events", schema: eventsReply } },
       handle: async ({ query }) => ({ body: await events(deps, query.local) }),
@@ -66,17 +69,21 @@ export function supervisorRoutes(deps: SupervisorDeps): Route[] {
 
 async function events({ config, spec, cluster }: SupervisorDeps, localOnly: boolean): Promise<EventsReply> {
   const { identity, tls } = config;
-  const reply: EventsReply = { events: [...cluster().events.list], missing: [] };
+  const { list, alerts } = cluster().events;
+  const reply: Required<EventsReply> = { events: [...list], alerts: [...alerts], missing: [] };
   const others = localOnly ? [] : (spec()?.peers.filter(({ name }) => name !== identity.name) ?? []);
   const requests = others.map((peer) =>
     peerClient(peer, identity.daemonPort, tls, PEER_TIMEOUT_MS)
       .events({ localOnly: true })
       .then(
-        (found) => reply.events.push(...found.events),
+        (found) => {
+          reply.events.push(...found.events);
+          reply.alerts.push(...(found.alerts ?? []));
+        },
         (error: unknown) => reply.missing.push({ peer: peer.name, reason: messageOf(error) }),
       ),
   );
   await Promise.all(requests);
-  reply.events.sort((a, b) => a.at.localeCompare(b.at));
+  for (const found of [reply.events, reply.alerts]) found.sort((a, b) => a.at.localeCompare(b.at));
   return reply;
 }

@@ -5,7 +5,7 @@ import { differences } from "../../../plan/change";
 import { failure, type CreateContext } from "../../framework";
 import { log } from "../../log";
 import { soonest, withSessions, type PeerSession } from "../peer-session";
-import { contextOf, described, knownOf, seen } from "./described";
+import { accessOf, described, knownOf, seen } from "./described";
 import { compiled, refuse } from "./desired";
 import { checkHosts, form, sessionsFor, settledStatus } from "./peers";
 import { creation } from "./plan";
@@ -33,7 +33,7 @@ export async function createCluster(c: CreateContext<ClusterAttributes>): Promis
       // As planned. The next refresh reads the current state.
       rollout: creation(planned, wanted),
       ...described(wanted),
-      context: contextOf(planned),
+      ...accessOf(planned),
       ...seen(status),
     };
   });

@@ -1,9 +1,11 @@
 import type { ContextExport } from "../../../api/credentials";
+import { newReadToken, tokenSha256 } from "../../../api/token";
 import type { FormRequest, StatusReply } from "../../../api/wire";
 import { DEFAULT_PORTS } from "../../../cluster/defaults";
 import { hostPort } from "../../../cluster/host";
 import type { ClusterSpec } from "../../../cluster/spec";
 import { clientEndpoint } from "../../../cluster/virtual-ip";
+import { readTokenSeal } from "../../../daemon/identity/secrets";
 import { links, summary } from "../../../plan/summary";
 import { shownOnce, type ShownFiles } from "../../../plan/shown-files";
 import { renderAll } from "../../../render";
@@ -52,10 +54,10 @@ export function seen(status: StatusReply): Pick<ClusterModel, "leader" | "genera
   };
 }
 
-/** What the CLI needs to reach the daemons, as JSON. It contains the token. */
-export function contextOf(
-  m: Pick<ClusterModel, "name" | "peers" | "ports" | "ca_cert_pem" | "token">,
-): string {
+/** Attributes that are derived from the cluster's token. */
+export function accessOf(
+  m: Pick<ClusterModel, "name" | "peers" | "ports" | "ca_cert_pem" | "token" | "pulsar_token_key">,
+): Pick<ClusterModel, "context" | "read_token"> {
   const port = m.ports?.daemon ?? DEFAULT_PORTS.daemon;
   const context: ContextExport = {
     name: m.name,
@@ -63,5 +65,7 @@ export function contextOf(
     caCertPem: m.ca_cert_pem,
     token: m.token,
   };
-  return JSON.stringify(context);
+  const seal =
+    m.pulsar_token_key && readTokenSeal({ pulsarTokenKey: m.pulsar_token_key }, tokenSha256(m.token));
+  return { context: JSON.stringify(context), read_token: seal ? newReadToken(m.ca_cert_pem, seal) : null };
 }

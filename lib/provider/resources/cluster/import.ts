@@ -16,7 +16,7 @@ import {
 import { idOfMember, type PeerReference } from "../peer-reference";
 import { LOOK_SECONDS, withSessions } from "../peer-session";
 import { remember } from "./changes";
-import { contextOf, described } from "./described";
+import { accessOf, described } from "./described";
 import { specAttributes, specOf } from "./follow";
 import { sessionsFor } from "./peers";
 import { recorded } from "./recording";
@@ -36,7 +36,7 @@ export async function importCluster(text: string, c: Context): Promise<Partial<C
   const found = { ...NOTHING, ...said, peers, ...secretsOf(member) } as ClusterModel;
   refuseOther(found, spec);
   if (member.unrecorded) await endForming(found, c);
-  return { ...found, id: found.cluster_id, context: contextOf(found), ...described(spec) };
+  return { ...found, id: found.cluster_id, ...accessOf(found), ...described(spec) };
 }
 
 /** Forming the cluster was interrupted. Now it is in the state, so destroying a milvus_peer must not clean the VM any more. */

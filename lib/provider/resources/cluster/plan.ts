@@ -31,7 +31,7 @@ type Draft = DraftModel<ClusterAttributes>;
 /** Checks the whole spec, and says what an apply will do. */
 export function planCluster(c: PlanContext<ClusterAttributes>): void {
   if (c.prior !== null) refuseOtherSecrets(c, c.prior);
-  if (c.prior !== null && c.changed("token")) c.planned.context = UNKNOWN;
+  if (c.prior !== null && c.changed("token")) c.planned.context = c.planned.read_token = UNKNOWN;
   if (c.prior !== null && c.planned.restore_from !== null && c.changed("restore_from")) restoresNothing(c);
   const marks = secretMarks(c.planned, c.prior, lastHeard(c.private)?.spec);
   const wanted =

@@ -10,7 +10,7 @@ import { thinText } from "../../../plan/resilience";
 import type { Context, StateContext } from "../../framework";
 import { LOOK_SECONDS, soonest, withSessions, type PeerSession } from "../peer-session";
 import { driftOf, lastHeard, remember, rememberLoaded, type InForce } from "./changes";
-import { contextOf, described, rendered, seen } from "./described";
+import { accessOf, described, rendered, seen } from "./described";
 import { follow } from "./follow";
 import { firstStatus, sessionsFor, unformed } from "./peers";
 import { warnOfSupervisor } from "./supervisor-warnings";
@@ -21,7 +21,7 @@ export async function readCluster(c: StateContext<ClusterAttributes>): Promise<C
   const sessions = sessionsFor(state, { signal: c.signal, timeoutSeconds: LOOK_SECONDS });
   return withSessions(sessions, async () => {
     const status = await lastStatus(sessions, c);
-    if (!status) return { ...state, ...(await lookWithoutAnswer(sessions, c)), context: contextOf(state) };
+    if (!status) return { ...state, ...(await lookWithoutAnswer(sessions, c)), ...accessOf(state) };
     if (status.health === "stopped") warnStopped(c);
     if (!status.cluster) warnUnformed(c);
     warnOfSupervisor(c.diagnostics, status);
@@ -30,7 +30,7 @@ export async function readCluster(c: StateContext<ClusterAttributes>): Promise<C
     const found = status.cluster ? await lookAtCluster(sessions, c, status) : unformed;
     return {
       ...found,
-      context: contextOf(found),
+      ...accessOf(found),
       ...seen(status),
       generation: status.cluster?.generation ?? state.generation,
     };

@@ -156,6 +156,12 @@ export const clusterAttributes = {
     description:
       "What the command line needs to reach the cluster, as JSON, for `milvus-onprem context add NAME --from -`.",
   }),
+  read_token: string({
+    ...computed,
+    sensitive: true,
+    description:
+      "Read-only token of the daemons' API, for Prometheus and the console. It changes with token.",
+  }),
   leader: string({ ...computed, description: "Name of the peer whose daemon leads the others." }),
   generation: number({ ...computed, description: "Goes up by one with every change of the cluster." }),
   rollout: list("string", {

@@ -11,7 +11,7 @@ import type { PeerReference } from "../peer-reference";
 import { LOOK_SECONDS, soonest, withSessions, type PeerSession } from "../peer-session";
 import { changeOf, driftOf, lastHeard, predates, problemsOf, startOf } from "./changes";
 import { converge, repairPeers } from "./converge";
-import { contextOf, described, knownOf, seen } from "./described";
+import { accessOf, described, knownOf, seen } from "./described";
 import { compiled, refuse } from "./desired";
 import { checkHosts, isUnformed, sessionsFor, settledStatus, unformed } from "./peers";
 import { lookAtSpec } from "./read";
@@ -33,7 +33,7 @@ export async function updateCluster(c: UpdateContext<ClusterAttributes>): Promis
     await mustBeFormed(c);
     if (change.steps.length > 0) await carryOut(c, spec);
     return {
-      ...(rotates ? { context: contextOf(planned) } : {}),
+      ...(rotates ? accessOf(planned) : {}),
       ...(planned.rollout === null ? { ...described(spec), rollout: lastRollout(change, prior) } : {}),
       ...(planned.rendered === null ? { rendered: described(spec).rendered } : {}),
       // Terraform refuses other values for what was planned.
