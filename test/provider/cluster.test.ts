@@ -70,14 +70,17 @@ test("the cluster's own job introduces a new token, through any peer that answer
   await begin();
   await workspace.apply();
   await peer(1).ssh.stop();
+  const before = await workspace.attributes("milvus_cluster.c");
   const token = "another-token-of-the-daemons-api";
   workspace.configure(fake.hcl({ token: `"${token}"` }));
   const applied = await workspace.apply({ TF_LOG: "trace" });
   expect(applied.output).toContain("1 changed");
   expect(readFileSync(fake.cliCalls, "utf8")).toBe(`rotate-token --sha256 ${tokenSha256(token)}\n`);
   expect(applied.output).not.toContain(token);
-  const { context } = await workspace.attributes("milvus_cluster.c");
+  const { context, read_token } = await workspace.attributes("milvus_cluster.c");
   expect(JSON.parse(String(context))).toMatchObject({ token });
+  expect(read_token).toMatch(/^mopr1\./);
+  expect(read_token).not.toBe(before.read_token);
 });
 
 test("if a new token can't be introduced, the state keeps the old one", async () => {

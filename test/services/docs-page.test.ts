@@ -1,8 +1,9 @@
 /** The page that describes the API in a real browser: it loads nothing from elsewhere, and can send requests with a token. */
-import { chromium, type Browser, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { listen } from "../../lib/daemon/api/listen";
 import { createCa, issuePeerCert } from "../../lib/pki";
 import { quietApp, TOKEN } from "../unit/daemon/api-support";
+import { launchChromium, newPage } from "../support/browser";
 import { freePort } from "../support/free-port";
 
 jest.setTimeout(120_000);
@@ -21,9 +22,8 @@ beforeAll(async () => {
   const tls = { ca: ca.certPem, cert: certPem, key: keyPem };
   close = await listen({ ...quietApp(), tls, addresses: ["127.0.0.1"], port });
   origin = `https://127.0.0.1:${port}`;
-  // Without a sandbox, because the tests run as root. It only loads our own page.
-  browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
-  page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1280, height: 900 } });
+  browser = await launchChromium();
+  page = await newPage(browser);
   page.on("console", (message) => message.type() === "error" && problems.push(message.text()));
   page.on("pageerror", (error) => problems.push(error.message));
   page.on("request", (request) => asked.push(request.url()));

@@ -63,7 +63,7 @@ export class Doors {
     const url = `https://${this.at(this.o.spec.ports.daemon)}${path.replace(/\{\w+\}/g, "x")}`;
     const status = await this.ask(url, shown, method.toUpperCase());
     if (status === undefined) throw new Error(`${method} ${path}: no answer`);
-    return status !== 401 && status !== 429;
+    return ![401, 403, 429].includes(status);
   }
 
   async etcd({ papers = this.o.stranger }: Shown): Promise<string> {

@@ -64,6 +64,17 @@ describe("MilvusCluster", () => {
     expect(cluster.peers).toHaveLength(3);
   });
 
+  it("gives its monitoring files to other constructs", () => {
+    const { stack, cluster, peers } = threePeers();
+    new TerraformOutput(stack, "files", { value: cluster.monitoringFiles(), sensitive: true });
+    expect(synth(stack).output?.files?.value).toMatchObject({
+      token: "${milvus_cluster.vectors.read_token}",
+      "ca.crt": expect.stringMatching(/^\$\{milvus_credentials\..*\.ca_cert_pem\}$/),
+      "scrape.yml": expect.stringContaining(`https://${peers[2].address}:19500/targets`),
+      "rules.yml": expect.stringContaining("MilvusNoDaemonResponds"),
+    });
+  });
+
   it("gives its outputs to other constructs as references", () => {
     const { stack, cluster, peers } = threePeers();
     new TerraformOutput(stack, "endpoint", { value: cluster.endpoint });

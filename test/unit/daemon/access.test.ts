@@ -12,6 +12,7 @@ const OPENS: Record<string, (route: Route) => boolean> = {
   none: ({ access }) => access === "open",
   "cluster's token": ({ access }) => access === "member",
   "join token": ({ joinToken }) => joinToken === true,
+  "read-only token": ({ role }) => role === "read",
   "peer's certificate": ({ access }) => access !== "open",
   "removed peer's certificate": ({ formerPeers }) => formerPeers === true,
   "CA's key": ({ formerPeers }) => formerPeers === true,

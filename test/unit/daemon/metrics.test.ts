@@ -4,7 +4,7 @@ import { collect, type Sources } from "../../../lib/daemon/metrics/collect";
 import type { Facts, JobFact } from "../../../lib/daemon/metrics/facts";
 import { metricsText } from "../../../lib/daemon/metrics/text";
 import { createCa, issuePeerCert } from "../../../lib/pki";
-import { promtool } from "../../support/promtool";
+import { debianProgram } from "../../support/debian-program";
 import { QUIET } from "../supervisor/support";
 import { FakeHost, identityOf, SECRETS, specOf } from "./support";
 
@@ -27,6 +27,11 @@ const FACTS: Facts = {
     write: { ok: false, worked: false, since: "2026-01-01T00:00:00.000Z" },
   },
   watchdog: { restarts: [{ component: "proxy", count: 3 }], looping: ["proxy"] },
+  probeSeconds: 0.25,
+  memory: { totalBytes: 800, availableBytes: 200 },
+  alerts: [
+    { name: "PEER_DOWN_ALERT", severity: "critical", summary: "", since: "", labels: { node: "peer-2" } },
+  ],
   jobs: [
     {
       type: "smoke",
@@ -85,24 +90,29 @@ test.each([
   'milvus_onprem_minio_drive_lost{peer="peer-1",drive="/mnt/disk1",state="offline"} 1',
   'milvus_onprem_peers_spare{layer="reads"} 0',
   'milvus_onprem_certificate_expiry_timestamp_seconds{certificate="peer"} 1900000000',
+  'milvus_onprem_alert{alert="PEER_DOWN_ALERT",severity="critical",node="peer-2",peer="",component="",disk=""} 1',
+  "milvus_onprem_probe_seconds 0.25",
+  "milvus_onprem_memory_available_bytes 200",
   "process_resident_memory_bytes 90000000",
 ])("%s", async (line) => {
   expect((await metricsText(FACTS)).split("\n")).toContain(line);
 });
 
 test("promtool accepts the metrics", async () => {
-  const tool = promtool();
-  if (typeof tool !== "string") return console.warn(`SKIPPED: promtool check metrics: ${tool.why}`);
-  const { status, stdout, stderr } = spawnSync(tool, ["check", "metrics"], {
-    input: await metricsText(FACTS),
-  });
+  const { status, stdout, stderr } = spawnSync(
+    debianProgram("prometheus", "promtool"),
+    ["check", "metrics"],
+    {
+      input: await metricsText(FACTS),
+    },
+  );
   expect(`${stdout.toString()}${stderr.toString()}`).toBe("");
   expect(status).toBe(0);
 });
 
 test("leaves out values that are unknown", async () => {
   expect(await metricsText(FACTS)).not.toMatch(/last_success_timestamp_seconds{operation="write"}/);
-  const unknown = { term: undefined, service: undefined, watchdog: undefined };
+  const unknown = { term: undefined, service: undefined, watchdog: undefined, alerts: undefined };
   const nothing = { ...FACTS, ...unknown, peers: [], components: [], jobs: [] };
   const text = await metricsText({ ...nothing, etcd: { readSeconds: undefined }, minio: [] });
   expect(text).not.toMatch(

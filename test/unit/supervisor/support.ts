@@ -46,6 +46,8 @@ export const QUIET: ClusterSnapshot = {
     proxySessionMs: 0,
     isEtcdLagging: false,
     canary: {},
+    probes: [],
+    firing: [],
     schedules: {},
     disks: undefined,
     drives: undefined,
