@@ -68,7 +68,8 @@ function valuesFor({ argChoices, parseArg }: Option): string[] {
     }
   };
   return (
-    argChoices?.slice(-1) ?? ["it's=a b,c", "d=e", "7", "2m", "a".repeat(64)].filter(accepts).slice(0, 2)
+    argChoices?.slice(-1) ??
+    ["it's=a b,c", "d=e", "7", "2m", "a".repeat(64), "/a b"].filter(accepts).slice(0, 2)
   );
 }
 
