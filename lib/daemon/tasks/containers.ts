@@ -16,7 +16,8 @@ import { images } from "../forming/images";
 import { makeDataDirs } from "../forming/start";
 import { localDrift } from "../status/drift";
 import { localComponent, localStatus, type LocalView } from "../status/local";
-import { replaceAndEndSessions, stopAfterHandover } from "./hand-over";
+import { stopAndEndSessions } from "./former-sessions";
+import { stopAfterHandover } from "./hand-over";
 import { nothing, type Nothing, type PeerTask, type TaskContext } from "./task";
 
 /** From the start of a new container until its component answers; none takes longer on a healthy host. */
@@ -115,7 +116,7 @@ async function replace(ctx: TaskContext, spec: ClusterSpec, services: string[]):
   for (const service of services) await makeDataDirs(adapters, ownServices(ctx, spec)[service]!);
   const recreate = (): Promise<void> =>
     adapters.docker.compose.recreate(services, signal, longestDrainMs(ctx.spec, spec));
-  return stopAfterHandover(ctx, spec, services, () => replaceAndEndSessions(ctx, spec, services, recreate));
+  return stopAfterHandover(ctx, spec, services, () => stopAndEndSessions(ctx, spec, services, recreate));
 }
 
 /** Those of some services that a spec has on a peer; none if it has no such peer. */
@@ -239,7 +240,9 @@ export const stopServices: PeerTask<z.infer<typeof stop>, { handover?: string }>
     const stopAll = async (): Promise<void> => {
       for (const service of services) {
         const seconds = DRAINED_SERVICES.includes(service) && !handOver ? ALONE_SECONDS : undefined;
-        await adapters.docker.components[keep ? "stop" : "remove"](service, seconds);
+        await stopAndEndSessions(ctx, ctx.spec, [service], () =>
+          adapters.docker.components[keep ? "stop" : "remove"](service, seconds),
+        );
       }
     };
     return { handover: await stopAfterHandover(ctx, ctx.spec, handOver ? services : [], stopAll) };

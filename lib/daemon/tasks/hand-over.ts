@@ -6,7 +6,6 @@ import { peersWith, roleOf } from "../../cluster/roles";
 import type { ClusterSpec } from "../../cluster/spec";
 import { familyOf } from "../../cluster/version";
 import { messageOf, until } from "../../util/wait";
-import { endLeases, leasesAt } from "../supervisor/network/leases";
 import type { TaskContext } from "./task";
 
 /**
@@ -123,26 +122,4 @@ function callsTo({ adapters }: Context, api: string): Call {
     if (status === 200) return body;
     throw new Error(`${new URL(api).host} answers ${status} to ${API}${path}: ${body.slice(0, 200)}`);
   };
-}
-
-/**
- * Replaces containers, then ends the sessions that Milvus' old processes have left in etcd. These would otherwise last some seconds more:
- * until they end, no standby coordinator takes over, and reads with strong consistency wait for a proxy that is gone.
- */
-export async function replaceAndEndSessions<T>(
-  { adapters: { store }, config }: Pick<TaskContext, "adapters" | "config">,
-  spec: ClusterSpec,
-  services: readonly string[],
-  replace: () => Promise<T>,
-): Promise<T> {
-  const roles = services.flatMap((service) => roleOf(spec, service) ?? []);
-  const ports = roles.flatMap(({ listens }) =>
-    listens.map(({ port }) => (port === "milvus" ? spec.ports.milvus : port)),
-  );
-  const { address } = peerOf(spec, config.identity.name);
-  // If etcd doesn't answer, the sessions expire.
-  const old = ports.length === 0 ? [] : await leasesAt(store, address, ports).catch(() => []);
-  const result = await replace();
-  await endLeases(store, old).catch(() => undefined);
-  return result;
 }
