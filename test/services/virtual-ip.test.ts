@@ -21,6 +21,12 @@ const MACHINES = ["vip-1", "vip-2", "vip-3"];
 const PORT = 19537;
 const SERVE = `require("http").createServer((_, r) => r.end(process.argv[1])).listen(${PORT}, process.argv[2])`;
 const ASK = `require("http").get({ host: process.argv[1], port: ${PORT}, timeout: 2000 }, (r) => r.pipe(process.stdout))`;
+/** A server that never responds, and a client that waits for it, and reconnects at once. */
+const STALL = `require("net").createServer((c) => c.on("error", () => {})).listen(${PORT}, process.argv[1])`;
+const WAIT = `const log = (line) => require("fs").appendFileSync("/tmp/client.log", line + "\\n");
+const open = () => require("net").connect(${PORT}, process.argv[1], () => log("connected"))
+  .on("error", ({ code }) => (code === "ECONNRESET" && log("reset"), open()));
+open()`;
 const dir = mkdtempSync(join(tmpdir(), "milvus-onprem-"));
 
 beforeAll(async () => {
@@ -80,6 +86,24 @@ test.each([
     for (const machine of ["vip-3", `vip-${i}`]) await on(machine, "node", "/address", "remove", virtualIp);
     expect(await check("vip-3")).toBe("free");
     await signal(`vip-${i}`, "server", "KILL");
+  }
+});
+
+test.each([
+  ["IPv4", `${PEERS.v4}.9/24`, "0.0.0.0"],
+  ["IPv6", `${PEERS.v6}:9/64`, "::"],
+])("%s: releasing it resets a client that awaits a response", async (_, virtualIp, listen) => {
+  const log = (): Promise<string> => on("vip-3", "cat", "/tmp/client.log");
+  await on("vip-3", "truncate", "--size=0", "/tmp/client.log");
+  await inBackground("vip-1", "server", "node", "-e", STALL, listen);
+  await on("vip-1", "node", "/address", "add", virtualIp);
+  await inBackground("vip-3", "client", "timeout", "60", "node", "-e", WAIT, virtualIp.split("/")[0]!);
+  try {
+    await eventually("the client connects", 10_000, async () => (await log()) === "connected");
+    await on("vip-1", "node", "/address", "remove", virtualIp);
+    await eventually("it is reset", 5_000, async () => (await log()) === "connected\nreset");
+  } finally {
+    await Promise.all([signal("vip-1", "server", "KILL"), signal("vip-3", "client", "TERM")]);
   }
 });
 

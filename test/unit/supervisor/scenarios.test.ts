@@ -422,6 +422,22 @@ describe("the virtual IP", () => {
     expect(holder.announcedMs).toBeGreaterThanOrEqual(releasedMs);
   });
 
+  test.each([100, 400, 700, 1_000, 1_300])(
+    "is released within a tick by a resumed VM whose network returns %i ms later",
+    async (delayMs) => {
+      await start();
+      const [former] = c.holders as [Vm];
+      former.state = "paused";
+      c.cut(former);
+      await c.run(20_000);
+      former.state = "on";
+      await c.run(delayMs);
+      c.heal(former);
+      await c.run(550);
+      expect(former.hasVirtualIp).toBe(false);
+    },
+  );
+
   test("is restored if something removes it", async () => {
     await start();
     const [holder] = c.holders as [Vm];

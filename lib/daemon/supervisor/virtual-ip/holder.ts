@@ -202,13 +202,18 @@ export class Holder {
     const unreachable = unreachablePeers(s);
     const hasUnknown = [...s.unresponsive.keys()].some((peer) => !unreachable.includes(peer));
     const isShared = addressReports(s).some(([peer, { holds }]) => holds && peer !== s.self);
-    const isInDoubt =
-      this.holds && (this.election.term() === undefined || s.sinceStallMs < OUTRANKED_MS || hasUnknown);
+    const hasResumed = s.sinceStallMs < OUTRANKED_MS;
+    const isInDoubt = this.holds && (this.election.term() === undefined || hasResumed || hasUnknown);
     if (isInDoubt) {
-      tasks.run("checking for duplicates of the virtual IP", CHECK_MS.duplicates, async () => {
-        this.duplicates = (await address.isTaken()) ? this.duplicates + 1 : 0;
-        this.move();
-      });
+      // A VM's network can return later than its CPUs, so the first probe may be lost.
+      tasks.run(
+        "checking for duplicates of the virtual IP",
+        hasResumed ? 0 : CHECK_MS.duplicates,
+        async () => {
+          this.duplicates = (await address.isTaken()) ? this.duplicates + 1 : 0;
+          this.move();
+        },
+      );
     } else if (this.wasInDoubt && this.holds && !isShared) {
       // Neighbours may have learned the duplicate's MAC address.
       this.duplicates = 0;

@@ -11,8 +11,15 @@ import { messageOf } from "../../../util/wait";
 
 const run = promisify(execFile);
 const COMMAND_MS = 3_000;
-/** Neighbours respond within a millisecond. */
-const RESPONSE_MS = 500;
+/** Neighbours respond within a millisecond. Shorter than a tick, so that a lost probe can be repeated at the next one. */
+export const RESPONSE_MS = 400;
+/**
+ * Without a reset, a client that awaits a response would hang: it has nothing to retransmit to the next holder. Without the local route,
+ * it can't reconnect in between. `ss` does nothing on a kernel without CONFIG_INET_DIAG_DESTROY.
+ */
+const REMOVE = `ip route delete local "$1" dev "$2" table local
+ss --kill --tcp --numeric src "[\${1%/*}]" >/dev/null
+exec ip address delete "$1" dev "$2"`;
 
 export interface HostAddressOptions {
   /** A file that names the address while this VM has it, so that it can be removed without the spec. */
@@ -59,7 +66,7 @@ export class HostAddress {
 
   async remove(): Promise<void> {
     const found = localAddresses().find(({ address }) => this.is(address));
-    if (found) await ip("address", "delete", this.single, "dev", found.name);
+    if (found) await run("sh", ["-c", REMOVE, "sh", this.single, found.name], { timeout: COMMAND_MS });
     if (this.o.marker) await rm(this.o.marker, { force: true });
     this.stopForwarding();
   }

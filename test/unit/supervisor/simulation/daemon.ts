@@ -1,4 +1,5 @@
 import { pulsarHost } from "../../../../lib/cluster/queue";
+import { RESPONSE_MS } from "../../../../lib/daemon/supervisor/virtual-ip/host-address";
 import { rolesIn } from "../../../../lib/cluster/roles";
 import { virtualAddress } from "../../../../lib/cluster/virtual-ip";
 import { Election } from "../../../../lib/daemon/election/election";
@@ -150,7 +151,7 @@ export class Daemon {
         isTaken: async () => {
           const holders = cluster.vms.filter((other) => other !== vm && other.hasVirtualIp);
           if (cluster.hasForeignHost || holders.some((other) => cluster.isLinked(vm, other))) return true;
-          return sleep(500).then(() => false);
+          return sleep(RESPONSE_MS).then(() => false);
         },
       }),
       probe: {
