@@ -43,7 +43,7 @@ export interface TimeoutProps {
 }
 
 export interface MilvusClusterProps extends ClusterSettings {
-  /** Version of Milvus: see docs/milvus-versions.md. */
+  /** Version of Milvus: see docs/reference/milvus-versions.md. */
   readonly version: MilvusVersion;
 
   /**
@@ -66,7 +66,7 @@ export interface MilvusClusterProps extends ClusterSettings {
 
   /**
    * Settings of Milvus by dotted key, e.g. `{ "dataCoord.segment.maxSize": 2048 }`. Common keys are type-checked, and every key is
-   * checked against the version: see docs/configuration.md.
+   * checked against the version: see docs/reference/configuration.md.
    * @default - none
    */
   readonly config?: MilvusConfig;
@@ -79,7 +79,7 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly secretConfig?: Readonly<Record<string, string>>;
 
   /**
-   * Where backups are stored, and when the cluster makes them: see docs/backup.md.
+   * Where backups are stored, and when the cluster makes them: see docs/guides/backup.md.
    * @default - backups are made on request, and stored in the cluster's own bucket
    */
   readonly backups?: BackupsProps;
@@ -92,14 +92,14 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly restoreFrom?: RestoreFromProps;
 
   /**
-   * URL to which alerts are posted, besides the daemons' log: see docs/alerts.md. It is treated as a secret, because such URLs often
+   * URL to which alerts are posted, besides the daemons' log: see docs/guides/alerts.md. It is treated as a secret, because such URLs often
    * contain a key.
    * @default - alerts are only in the daemons' log
    */
   readonly alertWebhookUrl?: string;
 
   /**
-   * Install Docker on VMs that don't have it: see docs/hosts.md.
+   * Install Docker on VMs that don't have it: see docs/getting-started/hosts.md.
    * @default false
    */
   readonly installDocker?: boolean;
@@ -137,13 +137,13 @@ export interface MilvusClusterProps extends ClusterSettings {
 
   /**
    * Change this number to replace the passwords of Milvus' `root` and of MinIO's users. Milvus' roles restart for it, one at a time, and
-   * clients that log in as `root` need the new `rootPassword`: see docs/secrets.md.
+   * clients that log in as `root` need the new `rootPassword`: see docs/guides/secrets.md.
    * @default 1
    */
   readonly secretsGeneration?: number;
 
   /**
-   * Take over a cluster that exists already, instead of forming one: see docs/import.md. Remove this property after the deploy that
+   * Take over a cluster that exists already, instead of forming one: see docs/guides/import.md. Remove this property after the deploy that
    * imports. Every peer needs `ssh.privateKeyFile` or an SSH agent.
    * @default - a new cluster is formed
    */
@@ -173,12 +173,12 @@ export interface MilvusClusterProps extends ClusterSettings {
 
 /** What the constructor accepts: `MilvusClusterProps`, and other notations for two of them. `cluster.props` has them normalised. */
 export interface MilvusClusterOptions extends Omit<MilvusClusterProps, "version" | "config"> {
-  /** Milvus version, e.g. `MilvusVersion.V2_6` or `"2.6.27"`: see docs/milvus-versions.md. */
+  /** Milvus version, e.g. `MilvusVersion.V2_6` or `"2.6.27"`: see docs/reference/milvus-versions.md. */
   readonly version: MilvusVersion | string;
 
   /**
    * Milvus settings, by dotted key (`{ "dataCoord.segment.maxSize": 2048 }`) or nested as in a user.yaml. Common dotted keys are
-   * type-checked, and every key is checked against the version: see docs/configuration.md.
+   * type-checked, and every key is checked against the version: see docs/reference/configuration.md.
    * @default - none
    */
   readonly config?: NestedConfig;

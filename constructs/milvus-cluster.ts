@@ -114,7 +114,7 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
   }
 
   /**
-   * What the command line needs to reach the cluster, as JSON: see docs/cli.md. It contains the token, so an output of it must be
+   * What the command line needs to reach the cluster, as JSON: see docs/reference/cli.md. It contains the token, so an output of it must be
    * `sensitive`.
    */
   public get context(): string {
@@ -127,7 +127,7 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
   }
 
   /**
-   * What `milvus-onprem monitoring export` writes, by file name: see docs/monitoring.md. Call it after adding the peers. The file `token` is
+   * What `milvus-onprem monitoring export` writes, by file name: see docs/guides/monitoring.md. Call it after adding the peers. The file `token` is
    * sensitive.
    */
   public monitoringFiles(options: MonitoringOptions = {}): Record<string, string> {

@@ -26,7 +26,7 @@ export interface PeerProps {
   readonly roles?: readonly RoleName[];
 
   /**
-   * Install Docker if the VM doesn't have it: see docs/hosts.md.
+   * Install Docker if the VM doesn't have it: see docs/getting-started/hosts.md.
    * @default - the cluster's `installDocker`
    */
   readonly installDocker?: boolean;

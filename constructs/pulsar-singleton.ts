@@ -13,14 +13,14 @@ export interface PulsarSingletonProps extends PulsarSettings {
   /**
    * The old host, if its VM and disk are lost for good. Set it in the same change that removes or replaces that peer. Pulsar then starts
    * empty on `host`, and writes that Milvus had not yet flushed to the object store are lost. Remove it after the deploy: see
-   * docs/moving-pulsar.md.
+   * docs/guides/moving-pulsar.md.
    * @default - none: if `host` changes, Pulsar moves there with all its data
    */
   readonly lostHost?: Peer | string;
 
   /**
    * Start an empty Pulsar on another peer automatically when the host has been gone for some time. Writes that Milvus had not yet flushed to
-   * the object store are lost then. It happens once: afterwards, name the new host in the program. See docs/moving-pulsar.md.
+   * the object store are lost then. It happens once: afterwards, name the new host in the program. See docs/guides/moving-pulsar.md.
    * @default - none: writes wait until the host is back or you set `lostHost`
    */
   readonly failover?: PulsarFailoverProps;

@@ -14,7 +14,7 @@ export interface VirtualIpProps {
 
 /**
  * The one address where clients connect. A peer with a working load balancer holds it. If that load balancer fails, another peer takes over:
- * see docs/failover.md. `cluster.endpoint` is then this address.
+ * see docs/concepts/failover.md. `cluster.endpoint` is then this address.
  */
 export class VirtualIp extends ClusterPart {
   public static isVirtualIp(x: unknown): x is VirtualIp {

@@ -20,7 +20,7 @@ const MODULES: Readonly<Record<string, object>> = { backups, cluster, queue, set
 const DERIVED = /(Given|Compiled)<typeof (\w+)\.(\w+)>/;
 
 /**
- * lib/cluster/spec.ts with all types written out, and a description of each member. Editors show these, docs/reference.md is made from
+ * lib/cluster/spec.ts with all types written out, and a description of each member. Editors show these, docs/reference/properties.md is made from
  * them, and users don't need zod's types.
  */
 export function specDeclarations(): string {

@@ -1,5 +1,5 @@
 /**
- * `npx tsx tools/reference.ts` writes docs/reference.md: every property of the constructs and every attribute of the provider, as the
+ * `npx tsx tools/reference.ts` writes docs/reference/properties.md: every property of the constructs and every attribute of the provider, as the
  * doc comments in constructs/ and the descriptions in lib/provider have them.
  */
 import { readFileSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { ROOT } from "./exec";
 import { resourceSections } from "./reference/attributes";
 import { constructSections, declared } from "./reference/constructs";
 
-export const PAGE = join(ROOT, "docs/reference.md");
+export const PAGE = join(ROOT, "docs/reference/properties.md");
 
 export function reference(constructs = declared()): string {
   const example = readFileSync(join(ROOT, "examples/hcl/main.tf"), "utf8").trim();
@@ -31,7 +31,7 @@ import { MilvusCluster, MilvusVersion, Peer } from "${name}"; // for CDK Terrain
 
 Every construct takes a scope, an id and the properties below. The scope is the stack for \`MilvusCluster\` and \`DataMilvusStatus\`, and the
 cluster for all others. A version is \`MilvusVersion.V2_6\`, or \`"2.6.27"\`. Addresses, users, keys and most other values may come from variables
-and from other resources. [First cluster](first-cluster.md) has a complete program, and [examples](../examples) has more.
+and from other resources. [First cluster](../getting-started/first-cluster.md) has a complete program, and [examples](../../examples) has more.
 
 Constructs check their properties when the program runs, also without a compiler. A name that is close to a known one, a wrong type,
 and a missing required value are errors. Other unknown keys are ignored with a warning, so you can spread inventory objects. Numbers
@@ -57,7 +57,7 @@ terraform init
 
 On another platform, the last folder is \`linux_arm64\`, \`darwin_amd64\` or \`darwin_arm64\`. The provider needs Node >= 20 on the \`PATH\`.
 
-A complete configuration, [examples/hcl/main.tf](../examples/hcl/main.tf):
+A complete configuration, [examples/hcl/main.tf](../../examples/hcl/main.tf):
 
 \`\`\`hcl
 ${example}

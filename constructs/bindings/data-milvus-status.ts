@@ -40,7 +40,7 @@ export class DataMilvusStatus extends TerraformDataSource {
     MilvusProvider.addTo(this);
   }
 
-  /** `ok`, `degraded`, `down`, `stopped`, `unformed` or `unreachable`: see docs/cli.md. */
+  /** `ok`, `degraded`, `down`, `stopped`, `unformed` or `unreachable`: see docs/reference/cli.md. */
   public get health(): string {
     return this.getStringAttribute("health");
   }

@@ -8,7 +8,7 @@ import { snakeKeys, type Attributes } from "./attributes";
 import { MilvusResource } from "./milvus-resource";
 import { peerAttributes, type PeerReference } from "./peer-attributes";
 
-/** Attributes of the cluster's specification, described in docs/reference.md. */
+/** Attributes of the cluster's specification, described in docs/reference/properties.md. */
 type SpecConfig = Omit<
   ClusterSpecInput,
   "peers" | "storage" | "config" | "secretConfig" | "outsideSecrets" | "backupSecrets"

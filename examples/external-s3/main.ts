@@ -20,7 +20,7 @@ const secret = (id: string): string =>
 const [vm1, vm2, vm3] = vms(3);
 const cluster = new MilvusCluster(stack, "vectors", {
   version: MilvusVersion.of("v2.3.5"),
-  // Clients need the cluster's CA, and the name that is in the certificates of all proxies: see docs/hardening.md.
+  // Clients need the cluster's CA, and the name that is in the certificates of all proxies: see docs/guides/hardening.md.
   security: { clientTls: "server" },
   ...settings,
 });

@@ -1,4 +1,4 @@
-# Three VMs, one highly available cluster: examples/woodpecker in HCL. docs/reference.md says how Terraform finds the provider.
+# Three VMs, one highly available cluster: examples/woodpecker in HCL. docs/reference/properties.md says how Terraform finds the provider.
 terraform {
   required_providers {
     milvus = {

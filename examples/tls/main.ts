@@ -17,7 +17,7 @@ const cluster = new MilvusCluster(stack, "vectors", {
   security: {
     clientTls: "server",
     internalTls: true,
-    // Each VM gets these rules as a file; docs/hardening.md shows how to load it.
+    // Each VM gets these rules as a file; docs/guides/hardening.md shows how to load it.
     firewall: { clients: ["10.20.0.0/16"], operators: ["10.9.0.0/24"] },
   },
   ...settings,

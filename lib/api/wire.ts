@@ -339,7 +339,7 @@ export interface Pause {
   reason?: string;
 }
 
-/** An automatic action; docs/automatic-actions.md lists them. */
+/** An automatic action; docs/concepts/automatic-actions.md lists them. */
 export interface ActionEvent {
   /** ISO 8601, by the clock of the peer that acted. */
   at: string;

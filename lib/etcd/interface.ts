@@ -111,14 +111,14 @@ export interface AccessRules {
   readonly reads: readonly string[];
 }
 
-/** etcd takes no writes until there is room in its database again. See docs/store.md. */
+/** etcd takes no writes until there is room in its database again. See docs/reference/store.md. */
 export class StoreFull extends Error {
   readonly statusCode = 507;
 
   constructor() {
     super(
       "etcd's database is at its quota (alarm NOSPACE), so it takes no writes, and Milvus stands still. " +
-        "To make room, run: milvus-onprem rescue nospace. To find out what fills it, see docs/store.md",
+        "To make room, run: milvus-onprem rescue nospace. To find out what fills it, see docs/reference/store.md",
     );
     this.name = "StoreFull";
   }

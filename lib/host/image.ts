@@ -50,7 +50,7 @@ export async function ensureImage(host: Machine, o: ImageOptions): Promise<Image
 function neitherPulledNorBuilt(reference: string, error: unknown): Error {
   if (!(error instanceof HostError)) return error as Error;
   const bases = Object.values(basesOf(reference)).join(" and ");
-  const fix = `${error.fix}. Or push ${bases}: the VM builds the image from them, see docs/images.md`;
+  const fix = `${error.fix}. Or push ${bases}: the VM builds the image from them, see docs/guides/images.md`;
   return new HostError(error.kind, error.target, { what: error.what, why: error.why, fix }, { cause: error });
 }
 

@@ -21,7 +21,7 @@ type Rule = (spec: ClusterSpec, count: number) => Impact;
 
 const both = (effect: Effect, detail: string): Impact => ({ reads: effect, writes: effect, detail });
 
-/** Times were measured on the lab's VMs with Milvus 2.3.5 (docs/changing-a-cluster.md). */
+/** Times were measured on the lab's VMs with Milvus 2.3.5 (docs/guides/changing-a-cluster.md). */
 const RULES: Readonly<Record<Component, Rule>> = {
   etcd: (_, count) =>
     count >= 3

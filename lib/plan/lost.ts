@@ -118,7 +118,7 @@ function etcdRefusals(spec: ClusterSpec, drift: readonly Drift[]): Problem[] {
   if (lost.length === 0 || members - lost.length >= etcdQuorum(spec)) return [];
   const message =
     `etcd's data is gone on ${lost.join(", ")}, and too few other members have it: restore it from a snapshot first, as ` +
-    "docs/rescue.md and docs/restore-etcd.md show";
+    "docs/guides/rescue.md and docs/guides/restore-etcd.md show";
   return [{ severity: "error", path: "peers", message }];
 }
 
@@ -136,7 +136,7 @@ function poolRefusals(spec: ClusterSpec, drift: readonly Drift[]): Problem[] {
     if (ofSet.reduce((sum, n) => sum + n, 0) <= most) return [];
     const message =
       `MinIO's data is gone from ${drives.join(", ")}, and a set of its pool survives the loss of ${most}: put it back, or restore a ` +
-      "backup into a new cluster (docs/backup.md)";
+      "backup into a new cluster (docs/guides/backup.md)";
     return [{ severity: "error", path: "storage", message }];
   });
 }

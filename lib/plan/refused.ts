@@ -165,7 +165,7 @@ function fromPools(from: ClusterSpec, names: readonly string[]): Problem[] {
 function tooMany(names: readonly string[], what: string, most: number): Problem {
   const message =
     `cannot replace the VMs of ${names.join(", ")} in one change: ${what} survives the loss of ${count(most, "peer")}, and a new VM starts ` +
-    "with empty disks. If their data is lost already, restore the cluster from a backup: see docs/backup.md";
+    "with empty disks. If their data is lost already, restore the cluster from a backup: see docs/guides/backup.md";
   return { severity: "error", path: "peers", message };
 }
 

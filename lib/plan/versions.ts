@@ -52,7 +52,7 @@ export function versionRefusal(from: ClusterSpec, to: ClusterSpec): Problem[] {
 
 const BACK =
   "an older line can't read what a newer one has written. To go back, form a new cluster of the older line, and restore a backup of data " +
-  "that was made before the upgrade (docs/backup-data.md)";
+  "that was made before the upgrade (docs/concepts/backup-data.md)";
 
 /**
  * MinIO must never go back to an older release than the one that wrote its data (see its upgrade notes). The tags of MinIO and its

@@ -1,4 +1,4 @@
-/** docs/security.md says what each credential gives access to. This tries all of them on all ports and routes of the shared cluster. */
+/** docs/concepts/security.md says what each credential gives access to. This tries all of them on all ports and routes of the shared cluster. */
 import { X509Certificate } from "node:crypto";
 import type { Lab } from "../../lab";
 import { connectTcp } from "../../lib/api/peers";
@@ -22,7 +22,7 @@ import { sharedCluster, type SharedCluster } from "../support/shared-cluster";
 
 jest.setTimeout(20 * 60_000);
 
-/** What a credential gives access to: routes of the daemon, and for the other services the words in docs/security.md. */
+/** What a credential gives access to: routes of the daemon, and for the other services the words in docs/concepts/security.md. */
 type Found = Omit<AccessRow, "credential" | "daemons"> & { readonly daemons: ApiRoute[] };
 
 const TABLE = accessTable();
@@ -90,7 +90,7 @@ async function removedPeer(ca: CertifiedKey, made: Record<string, string>): Prom
   return issued;
 }
 
-/** One credential of each kind, by its name in docs/security.md. */
+/** One credential of each kind, by its name in docs/concepts/security.md. */
 async function credentials({
   deployment,
 }: SharedCluster): Promise<{ caPem: string; shown: Record<string, Shown> }> {
@@ -132,7 +132,7 @@ async function tryAll(shown: Shown): Promise<Found> {
 }
 
 test.each(TABLE)(
-  "$credential gives the access that docs/security.md says",
+  "$credential gives the access that docs/concepts/security.md says",
   ({ credential, daemons, ...services }) => {
     const { daemons: open, ...others } = found[credential]!;
     const forAll = TABLE[0]!.daemons;
@@ -141,7 +141,7 @@ test.each(TABLE)(
   },
 );
 
-test("docs/security.md has all credentials", () => {
+test("docs/concepts/security.md has all credentials", () => {
   expect(TABLE.map(({ credential }) => credential)).toEqual(Object.keys(found));
 });
 

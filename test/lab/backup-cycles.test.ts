@@ -29,7 +29,7 @@ const CYCLES = Number(process.env.MILVUS_ONPREM_CYCLES ?? 10);
 const DEATH_AFTER = Math.floor(CYCLES / 2);
 const KEPT = 3;
 const MINUTE_MS = 60_000;
-/** Memory that a daemon may use, no matter how much data the cluster has (docs/backup-data.md). */
+/** Memory that a daemon may use, no matter how much data the cluster has (docs/concepts/backup-data.md). */
 const MEMORY_MIB = 256;
 /** A smaller process can't be the daemon. */
 const IDLE_MIB = 40;

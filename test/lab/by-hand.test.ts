@@ -1,5 +1,5 @@
 /**
- * A cluster that is made by hand on VMs that only have Docker, with the commands from docs/by-hand.md. The tests build on each other in
+ * A cluster that is made by hand on VMs that only have Docker, with the commands from docs/getting-started/without-terraform.md. The tests build on each other in
  * order. The fourth VM is for refused joins, and joins later.
  */
 import { readFileSync, writeFileSync } from "node:fs";

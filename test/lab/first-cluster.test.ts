@@ -1,4 +1,4 @@
-/** Follows the README and docs/first-cluster.md word for word, on the lab's VMs and in an empty folder. Milvus 2.6 is the lab's stand-in. */
+/** Follows the README and docs/getting-started/first-cluster.md word for word, on the lab's VMs and in an empty folder. Milvus 2.6 is the lab's stand-in. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -104,8 +104,8 @@ const FOR_CDKTN = {
 rarely.each([
   ["cdktf", 22, 12, {}],
   ["cdktn", 24, 11, FOR_CDKTN],
-])("docs/first-cluster.md, with %s, Node %i and npm %i,", (cdk, node, npm, changes) => {
-  reading("docs/first-cluster.md", node, npm, changes);
+])("docs/getting-started/first-cluster.md, with %s, Node %i and npm %i,", (cdk, node, npm, changes) => {
+  reading("docs/getting-started/first-cluster.md", node, npm, changes);
 
   test("leads to a plan and a deployment", async () => {
     await type(page.block("npm init -y"), "");

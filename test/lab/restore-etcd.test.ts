@@ -1,4 +1,4 @@
-/** The commands of docs/restore-etcd.md on a cluster with Woodpecker and its own MinIO. Milvus is the stand-in. In order, in one lab. */
+/** The commands of docs/guides/restore-etcd.md on a cluster with Woodpecker and its own MinIO. Milvus is the stand-in. In order, in one lab. */
 import { MilvusVersion } from "../../constructs";
 import { Lab } from "../../lab";
 import { dataCentre } from "../../tools/data-centre";
@@ -76,7 +76,7 @@ rarely("restoring a snapshot of etcd", () => {
     open = await lastSegment();
     await onPeer(lab, 1, "milvus-onprem backup-etcd");
     const snapshot = await onPeer(lab, 1, `ls ${DATA}/backups/etcd`);
-    page = new Page("docs/restore-etcd.md", { "20261123T235301Z-0mijk2x9a-4f8q1z.db": snapshot });
+    page = new Page("docs/guides/restore-etcd.md", { "20261123T235301Z-0mijk2x9a-4f8q1z.db": snapshot });
   });
 
   afterAll(async () => {

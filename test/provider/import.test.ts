@@ -26,14 +26,14 @@ const peer = (i: number): FakePeer => fake.peers[i - 1] as FakePeer;
 const GENERATED = "generated.tf";
 const block = (to: string, id: string): string => `import {\n  to = ${to}\n  id = ${JSON.stringify(id)}\n}\n`;
 
-/** Import blocks for all resources, as in docs/import.md. */
+/** Import blocks for all resources, as in docs/guides/import.md. */
 function blocks(more: object = {}): string {
   const peers = fake.peers.map((p, i) => block(`milvus_peer.p${i + 1}`, fake.importId([p], more)));
   const all = fake.importId(fake.peers, more);
   return [block("milvus_credentials.cluster", all), ...peers, block("milvus_cluster.c", all)].join("");
 }
 
-/** Lets Terraform generate the configuration, and adjusts it as docs/import.md says. */
+/** Lets Terraform generate the configuration, and adjusts it as docs/guides/import.md says. */
 async function generate(more: object = {}): Promise<string> {
   workspace.configure(blocks(more));
   const { output } = await workspace.plan(`-generate-config-out=${GENERATED}`);

@@ -1,4 +1,4 @@
-/** The commands of docs/moving-in.md, from a real Milvus 2.3.5 with mutual TLS and users of its own, into Milvus Lite. */
+/** The commands of docs/guides/migrating-data.md, from a real Milvus 2.3.5 with mutual TLS and users of its own, into Milvus Lite. */
 import { join } from "node:path";
 import { RbacObjects } from "@zilliz/milvus2-sdk-node";
 import { Engine, ID, ok, rows, TEXT, VECTOR } from "../support/engine";

@@ -224,7 +224,7 @@ test("when etcd has reached its quota, writes fail with a solution, reads work, 
   const fill = async (): Promise<void> => {
     for (let i = 0; i < FILLERS; i += 1) await store.commit([{ key: `/filler/${i}`, value: filler }]);
   };
-  await expect(fill()).rejects.toThrow(/at its quota \(alarm NOSPACE\).*docs\/store\.md/);
+  await expect(fill()).rejects.toThrow(/at its quota \(alarm NOSPACE\).*docs\/reference\/store\.md/);
   const write = () => leader.records.commit([{ key: leader.keys.job("1"), value: job("1") }]);
   await expect(write()).rejects.toThrow(/at its quota/);
   expect((await leader.records.read()).leader).toEqual({ peer: "peer-1", term: leader.term });

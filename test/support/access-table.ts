@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-const PAGE = join(__dirname, "../../docs/security.md");
+const PAGE = join(__dirname, "../../docs/concepts/security.md");
 
-/** What a credential gives access to, by service, in the words of docs/security.md. */
+/** What a credential gives access to, by service, in the words of docs/concepts/security.md. */
 export interface AccessRow {
   readonly credential: string;
   readonly daemons: string;

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CertifiedKey } from "../../lib/pki";
 
-const DOCS = join(__dirname, "../../docs/hardening.md");
+const DOCS = join(__dirname, "../../docs/guides/hardening.md");
 
-/** A certificate for a client of Milvus, made as in docs/hardening.md. */
+/** A certificate for a client of Milvus, made as in docs/guides/hardening.md. */
 export function clientCertificate(ca: CertifiedKey, commonName: string): CertifiedKey {
   const commands = /```bash\n(openssl req[^`]+)```/.exec(readFileSync(DOCS, "utf8"))![1]!;
   const cwd = mkdtempSync(join(tmpdir(), "milvus-client-"));

@@ -39,7 +39,7 @@ export interface DoorsOptions {
   readonly stranger: CertifiedKey;
 }
 
-/** All ports of one peer and of Pulsar's host. Each method returns what it gives access to, in the words of docs/security.md. */
+/** All ports of one peer and of Pulsar's host. Each method returns what it gives access to, in the words of docs/concepts/security.md. */
 export class Doors {
   /** Ports that were tried. */
   readonly tried = new Set<number>();

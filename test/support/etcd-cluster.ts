@@ -80,7 +80,7 @@ export class EtcdCluster {
     await once(process, "exit");
   }
 
-  /** Starts again with the data of a snapshot, as docs/restore-etcd.md describes. */
+  /** Starts again with the data of a snapshot, as docs/guides/restore-etcd.md describes. */
   async restore(snapshot: string): Promise<void> {
     await Promise.all(NAMES.map((name) => this.kill(name)));
     const docker = new DockerAdapter();

@@ -36,7 +36,10 @@ const cell = (text: string): string => withLinks(text).replace(/\s+/g, " ").repl
 
 /** Makes links of the names of other pages. */
 export const withLinks = (text: string): string =>
-  text.replace(/docs\/([a-z-]+)\.md/g, (_, page: string) => `[${page.replaceAll("-", " ")}](${page}.md)`);
+  text.replace(
+    /docs\/([a-z-]+)\/([a-z-]+)\.md/g,
+    (_, folder: string, page: string) => `[${page.replaceAll("-", " ")}](../${folder}/${page}.md)`,
+  );
 
 export const code = (text: string): string => `\`${text}\``;
 

@@ -25,7 +25,8 @@ export async function waitFormed(daemon: DaemonClient, { timeout }: { timeout: n
     ? hostPort(parseVirtualIp(virtualIp.address).address, Number(port))
     : endpoints.join(", ");
   note(`the cluster is formed, its health is ${health}; clients connect to ${address}`);
-  if (virtualIp?.error) note(`the virtual IP is unreachable: ${virtualIp.error}. See docs/failover.md`);
+  if (virtualIp?.error)
+    note(`the virtual IP is unreachable: ${virtualIp.error}. See docs/concepts/failover.md`);
   if (health === "degraded") return EXIT.degraded;
   return health === "ok" ? EXIT.ok : EXIT.failed;
 }

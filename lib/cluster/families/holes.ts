@@ -1,5 +1,5 @@
 /**
- * A known security hole that matters in a cluster. Plans warn of it, and docs/milvus-versions.md lists it. Add an advisory only with its
+ * A known security hole that matters in a cluster. Plans warn of it, and docs/reference/milvus-versions.md lists it. Add an advisory only with its
  * source, and only for versions that it names.
  */
 export interface Hole {

@@ -1,4 +1,4 @@
-/** What to do about each alert. The console shows it, and Prometheus' rules link to it. docs/alerts.md has the details. */
+/** What to do about each alert. The console shows it, and Prometheus' rules link to it. docs/guides/alerts.md has the details. */
 
 export interface RunbookEntry {
   /** Name of the alert in Prometheus. */

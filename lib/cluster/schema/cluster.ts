@@ -34,11 +34,11 @@ export const clusterInput = z.strictObject({
   ),
   ...clusterSettings.shape,
   config: optional(config, "none").describe(
-    'Settings of Milvus by dotted key, e.g. `{ "dataCoord.segment.maxSize" = "2048" }`: see docs/configuration.md.',
+    'Settings of Milvus by dotted key, e.g. `{ "dataCoord.segment.maxSize" = "2048" }`: see docs/reference/configuration.md.',
   ),
   virtualIp,
   backups: optional(backupsInput, "on request, in the cluster's own bucket").describe(
-    "Where backups are stored, and when the cluster makes them: see docs/backup.md.",
+    "Where backups are stored, and when the cluster makes them: see docs/guides/backup.md.",
   ),
 });
 

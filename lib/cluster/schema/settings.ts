@@ -42,7 +42,7 @@ const image = (what: string): z.ZodString =>
   checked(
     z.string().min(1).max(LIMITS.image),
     checkImage,
-    "one that works with the version: see docs/images.md",
+    "one that works with the version: see docs/guides/images.md",
   ).describe(what);
 
 export const images = z.strictObject({
@@ -121,7 +121,7 @@ export const security = z.strictObject({
     oneOf(["closed", "open"]),
     '`"closed"`; a cluster that was formed before 0.3.0 stays open until you set this, `firewall` or `metricsNetworks`',
   ).describe(
-    "With `closed`, the daemons load and maintain nftables rules that only admit peers to the ports of Milvus' roles, etcd, MinIO and Pulsar. `open` opts out: see docs/hardening.md.",
+    "With `closed`, the daemons load and maintain nftables rules that only admit peers to the ports of Milvus' roles, etcd, MinIO and Pulsar. `open` opts out: see docs/guides/hardening.md.",
   ),
   metricsNetworks: optional(networks, "none").describe(
     "Networks (CIDR) that may scrape the metrics ports of Milvus and the daemons. Milvus also serves its unauthenticated management API on these ports.",
@@ -143,7 +143,7 @@ export const control = z.strictObject({
   watchdog: oneOf(WATCHDOG_MODES)
     .default("auto")
     .describe(
-      "`auto` restarts unhealthy containers, and isolates peers that are dead or badly connected. `monitor` only reports them: see docs/automatic-actions.md.",
+      "`auto` restarts unhealthy containers, and isolates peers that are dead or badly connected. `monitor` only reports them: see docs/concepts/automatic-actions.md.",
     ),
   alertFormat: oneOf(ALERT_FORMATS)
     .default("alertmanager")
@@ -177,11 +177,11 @@ export const settings = z.strictObject({
     z.boolean(),
     "`true`; `false` for a cluster that was formed before 0.3.0",
   ).describe(
-    "Limits each Milvus role to a share of its VM's memory, unless `resources` has a limit for it, and gives etcd and nginx priority for CPU time and against the OOM killer: see docs/choosing-a-layout.md.",
+    "Limits each Milvus role to a share of its VM's memory, unless `resources` has a limit for it, and gives etcd and nginx priority for CPU time and against the OOM killer: see docs/concepts/sizing.md.",
   ),
   security: security
     .prefault({})
-    .describe("How connections of clients and between roles are protected: see docs/hardening.md."),
+    .describe("How connections of clients and between roles are protected: see docs/guides/hardening.md."),
   /** Below 3 s, one lost keep-alive ends a session; above 300 s, a dead coordinator blocks its standby for minutes. */
   sessionTtlSeconds: whole(3, 300)
     .default(10)
@@ -195,7 +195,7 @@ export const settings = z.strictObject({
   etcdQuotaMb: whole(64, 8192)
     .default(4096)
     .describe(
-      "Size limit of etcd's database in MiB, from 64 to 8192. When it is reached, etcd refuses writes and Milvus stands still: see docs/rescue.md.",
+      "Size limit of etcd's database in MiB, from 64 to 8192. When it is reached, etcd refuses writes and Milvus stands still: see docs/guides/rescue.md.",
     ),
   loadBalancing: oneOf(["local", "spread"])
     .default("local")
@@ -227,5 +227,5 @@ export const clusterSettings = settings.extend({
   registry: optional(registry, "each image comes from the registry where its project publishes it"),
   images: ownImages
     .prefault({})
-    .describe("Full image references that replace single default images: see docs/images.md."),
+    .describe("Full image references that replace single default images: see docs/guides/images.md."),
 });

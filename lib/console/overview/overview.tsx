@@ -146,7 +146,7 @@ function Alerts({ alerts }: { alerts: readonly OpenAlert[] }): VNode {
                 </span>
               </div>
             ))}
-          <Advice text={DAEMON_ALERTS[name]?.advice ?? `See ${name} in docs/alerts.md.`} />
+          <Advice text={DAEMON_ALERTS[name]?.advice ?? `See ${name} in docs/guides/alerts.md.`} />
         </div>
       ))}
     </Card>

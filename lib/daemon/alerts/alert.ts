@@ -40,7 +40,7 @@ export type AlertName =
   | "JOB_CRASH_ALERT"
   | "RECORD_FORGED_ALERT";
 
-/** Something that a person on call wants to know; see docs/alerts.md. Holds no secret. */
+/** Something that a person on call wants to know; see docs/guides/alerts.md. Holds no secret. */
 export interface Alert {
   readonly name: AlertName;
   readonly severity: Severity;

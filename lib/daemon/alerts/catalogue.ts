@@ -1,4 +1,4 @@
-/** The text of all alerts. docs/alerts.md explains what to do about each. */
+/** The text of all alerts. docs/guides/alerts.md explains what to do about each. */
 import type { BrokenLink, Resource } from "../../api/wire";
 import type { PeerAddress } from "../../cluster/spec";
 import { type Disk, diskText } from "../../plan/disk";
@@ -256,7 +256,7 @@ export function recordForged(node: string, name: string, revision: string): Aler
     name: "RECORD_FORGED_ALERT",
     severity: "critical",
     fields: { node, key, revision },
-    summary: `${key} in etcd is ignored, because no daemon has written it. If it wasn't you, somebody may control Milvus: see docs/alerts.md`,
+    summary: `${key} in etcd is ignored, because no daemon has written it. If it wasn't you, somebody may control Milvus: see docs/guides/alerts.md`,
   };
 }
 

@@ -1,4 +1,4 @@
-/** When each lasting alert fires, as pure rules over the snapshot. docs/alerts.md lists them. */
+/** When each lasting alert fires, as pure rules over the snapshot. docs/guides/alerts.md lists them. */
 import { pulsarHost } from "../../cluster/queue";
 import { virtualAddress } from "../../cluster/virtual-ip";
 import type { ScheduleState } from "../backup-schedule";

@@ -24,7 +24,7 @@ export interface CertificatesOptions {
 /** Roles of Milvus are restarted if the certificate that they use ends sooner than this. */
 const RESTART_MS = 60 * 86_400_000;
 
-/** Components that reload their certificate on SIGHUP (docs/secrets.md); etcd reads it at each handshake. */
+/** Components that reload their certificate on SIGHUP (docs/guides/secrets.md); etcd reads it at each handshake. */
 const RELOADING = ["minio", "nginx"];
 
 /**

@@ -71,7 +71,7 @@ export function adviceFor(
       : []),
     ...(little.length > 0 && little.length === databases.length
       ? [
-          "little was freed, so it isn't the history that fills etcd: see docs/store.md for how to find out what it is",
+          "little was freed, so it isn't the history that fills etcd: see docs/reference/store.md for how to find out what it is",
         ]
       : []),
   ];

@@ -173,7 +173,7 @@ function warningsFor(source: RescueSource, found: Found, o: PlanOptions): string
 
 const OLDER_SPEC =
   "the cluster was changed after this data was written, and the daemons go back to the older configuration. " +
-  "If the change added or replaced peers, rotated secrets, or upgraded Milvus, the cluster may not work: see docs/restore-etcd.md";
+  "If the change added or replaced peers, rotated secrets, or upgraded Milvus, the cluster may not work: see docs/guides/restore-etcd.md";
 
 function rowWarnings({ kind }: RescueSource, { log }: Found): string[] {
   const compacted =
@@ -185,7 +185,7 @@ function rowWarnings({ kind }: RescueSource, { log }: Found): string[] {
   const lost = "inserts and deletes in log segments that are newer than this data are lost";
   const moved = log.folder
     ? `${lost}; these segments are moved to ${log.folder}, and newer snapshots no longer match the log`
-    : `${lost}; with auth = iam, the daemons can't move these segments, and Milvus may hang on them: see docs/restore-etcd.md`;
+    : `${lost}; with auth = iam, the daemons can't move these segments, and Milvus may hang on them: see docs/guides/restore-etcd.md`;
   const blocked = log.problem
     ? [`Milvus stays stopped unless the object store is available by then: ${log.problem}`]
     : [];

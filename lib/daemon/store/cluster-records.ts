@@ -36,7 +36,7 @@ const QUORUM_MS = 4_800;
 /** A writer waits this long until its own write is in the cache. */
 const CATCH_UP_MS = 1_000;
 
-/** The daemons' records in etcd. One watch keeps the cache up to date. docs/store.md lists the keys. */
+/** The daemons' records in etcd. One watch keeps the cache up to date. docs/reference/store.md lists the keys. */
 export class ClusterRecords implements Records {
   private readonly entries = new Map<string, KeyedValue>();
   private readonly listeners = new Set<(snapshot: Snapshot) => void>();

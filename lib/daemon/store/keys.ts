@@ -7,7 +7,7 @@ export const GIVEN_UP = "(given up)";
 export type ClusterKeys = ReturnType<typeof keys>;
 
 /**
- * All keys of a cluster's daemons in etcd; see docs/store.md. Milvus has its keys below its own rootPath. Values are JSON, except those of
+ * All keys of a cluster's daemons in etcd; see docs/reference/store.md. Milvus has its keys below its own rootPath. Values are JSON, except those of
  * `leader`, `pulsar` and `virtualIp`, which are names of peers.
  */
 export function keys(clusterId: string) {

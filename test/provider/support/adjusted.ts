@@ -1,4 +1,4 @@
-/** Replaces the secrets in generated configuration with references, as docs/import.md says. */
+/** Replaces the secrets in generated configuration with references, as docs/guides/import.md says. */
 export function adjusted(generated: string): string {
   const secret =
     /^( {2})(ca_cert_pem|ca_key_pem|token|minio_root_user|minio_root_password|milvus_root_password|minio_user|minio_password|pulsar_token_key|pulsar_token)( +)= .*$/gm;

@@ -4,8 +4,8 @@ import type { Command } from "commander";
 import { createProgram } from "../../../lib/cli/main";
 
 const ROOT = join(__dirname, "../../..");
-const text = readFileSync(join(ROOT, "docs/cli.md"), "utf8");
-const byHand = readFileSync(join(ROOT, "docs/by-hand.md"), "utf8");
+const text = readFileSync(join(ROOT, "docs/reference/cli.md"), "utf8");
+const byHand = readFileSync(join(ROOT, "docs/getting-started/without-terraform.md"), "utf8");
 /** The docs describe these once for all commands. */
 const COMMON = new Set([
   "--output",
@@ -20,7 +20,7 @@ const COMMON = new Set([
   "--detach",
 ]);
 
-/** The options of these commands may be in docs/by-hand.md. */
+/** The options of these commands may be in docs/getting-started/without-terraform.md. */
 const BY_HAND = ["init", "join", "preflight", "teardown"];
 
 /** Text below each heading of a command, to the next heading. */
@@ -43,7 +43,7 @@ function aboutCommand(path: string): string | undefined {
   return sections.get(path) ?? text.split("\n").find(isRow);
 }
 
-test.each(commands)("docs/cli.md describes `%s` and names its options", (path, command) => {
+test.each(commands)("docs/reference/cli.md describes `%s` and names its options", (path, command) => {
   const about = aboutCommand(path);
   expect(about).toBeDefined();
   const told = BY_HAND.includes(path) ? about + byHand : about!;
@@ -51,7 +51,7 @@ test.each(commands)("docs/cli.md describes `%s` and names its options", (path, c
   expect(options.filter((long) => !told.includes(long))).toEqual([]);
 });
 
-test("docs/cli.md describes the common options", () => {
+test("docs/reference/cli.md describes the common options", () => {
   for (const option of COMMON) expect(text).toContain(option);
 });
 

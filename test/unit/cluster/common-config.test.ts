@@ -77,11 +77,11 @@ test("every common key exists in some Milvus version, and users can set it there
   }
 });
 
-test("docs/configuration.md lists every common key, with its values and Milvus versions", () => {
+test("docs/reference/configuration.md lists every common key, with its values and Milvus versions", () => {
   expect(documented("Keys with a type")).toEqual(common.map(([key, k]) => rowOf(key, k)));
 });
 
-test("docs/configuration.md says what to use instead of each key that users can't set", () => {
+test("docs/reference/configuration.md says what to use instead of each key that users can't set", () => {
   const code = (patterns: string): string =>
     patterns
       .split(" ")
@@ -93,7 +93,7 @@ test("docs/configuration.md says what to use instead of each key that users can'
 
 /** Rows of the table in a section of the page, without the padding. */
 function documented(heading: string): string[] {
-  const docs = readFileSync(path.join(__dirname, "../../../docs/configuration.md"), "utf8");
+  const docs = readFileSync(path.join(__dirname, "../../../docs/reference/configuration.md"), "utf8");
   const section = docs.split("\n## ").find((part) => part.startsWith(heading)) ?? "";
   const rows = section.split("\n").filter((line) => line.startsWith("| `"));
   return rows.map((row) => row.replace(/ +/g, " ").trim());

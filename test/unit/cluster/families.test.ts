@@ -55,17 +55,20 @@ test("versions with Woodpecker may write its keys in etcd, under the old and the
   for (const { etcdPrefixes } of having) expect(etcdPrefixes).toEqual(["by-dev/", "woodpecker/"]);
 });
 
-test.each(families)("$line: docs/milvus-versions.md has its newest version, roles and queues", (f) => {
-  const docs = readFileSync(path.join(__dirname, "../../../docs/milvus-versions.md"), "utf8");
-  const row = docs.split("\n").find((line) => line.startsWith(`| ${f.line} `)) ?? "";
-  expect(row.split("|").map((cell) => cell.trim())).toEqual([
-    "",
-    f.line,
-    newestOf(f),
-    f.roles.map(({ role }) => role).join(", "),
-    f.queues.join(", "),
-    f.standaloneQueues.join(", "),
-    f.internalTls ? "yes" : "no",
-    "",
-  ]);
-});
+test.each(families)(
+  "$line: docs/reference/milvus-versions.md has its newest version, roles and queues",
+  (f) => {
+    const docs = readFileSync(path.join(__dirname, "../../../docs/reference/milvus-versions.md"), "utf8");
+    const row = docs.split("\n").find((line) => line.startsWith(`| ${f.line} `)) ?? "";
+    expect(row.split("|").map((cell) => cell.trim())).toEqual([
+      "",
+      f.line,
+      newestOf(f),
+      f.roles.map(({ role }) => role).join(", "),
+      f.queues.join(", "),
+      f.standaloneQueues.join(", "),
+      f.internalTls ? "yes" : "no",
+      "",
+    ]);
+  },
+);

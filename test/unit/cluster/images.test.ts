@@ -16,9 +16,9 @@ test("images.json has the newest known patch of every Milvus version", () => {
 });
 
 test.each(images)(
-  "%s: docs/images.md lists it, and its digest is valid",
+  "%s: docs/guides/images.md lists it, and its digest is valid",
   (_, { repository, tag, digest }) => {
-    const docs = readFileSync(path.join(__dirname, "../../../docs/images.md"), "utf8");
+    const docs = readFileSync(path.join(__dirname, "../../../docs/guides/images.md"), "utf8");
     expect(docs).toContain(repository === "milvusdb/milvus" ? repository : `\`${repository}:${tag}\``);
     expect(digest ?? `sha256:${"0".repeat(64)}`).toMatch(/^sha256:[0-9a-f]{64}$/);
   },

@@ -188,7 +188,7 @@ describe("trouble with etcd", () => {
     const { store, records } = await started(given());
     store.full = new StoreFull();
     await expect(records.commit([{ key: KEYS.job("1"), value: job("1") }])).rejects.toThrow(
-      /at its quota.*docs\/store\.md/,
+      /at its quota.*docs\/reference\/store\.md/,
     );
     expect((await records.read()).jobs.size).toBe(0);
     expect(records.trouble).toBeUndefined();

@@ -25,7 +25,7 @@ function statedIn(section: string): [string, unknown][] {
   return all.filter(([, value]) => value !== undefined);
 }
 
-test("docs/reference.md is up to date: `npx tsx tools/reference.ts` writes it", () => {
+test("docs/reference/properties.md is up to date: `npx tsx tools/reference.ts` writes it", () => {
   expect(readFileSync(PAGE, "utf8")).toBe(reference(constructs));
 });
 

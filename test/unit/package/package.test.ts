@@ -83,10 +83,10 @@ describe("a program", () => {
       );
   });
 
-  it("in the README runs unchanged, and is the same as in docs/first-cluster.md", async () => {
+  it("in the README runs unchanged, and is the same as in docs/getting-started/first-cluster.md", async () => {
     const program = programIn("README.md");
     await execute(folder, "readme.mjs", program);
-    expect(programIn("docs/first-cluster.md")).toBe(program);
+    expect(programIn("docs/getting-started/first-cluster.md")).toBe(program);
   });
 
   it.each([

@@ -87,16 +87,19 @@ const MATTERS = {
 const fixes = (affected: readonly AffectedVersions[]): string =>
   affected.flatMap(({ fixedIn }) => fixedIn ?? []).join(", ") || "no release that we know of";
 
-test.each(HOLES.map((hole) => [hole.id, hole] as const))("docs/milvus-versions.md has %s", (id, hole) => {
-  const docs = readFileSync(path.join(__dirname, "../../../docs/milvus-versions.md"), "utf8");
-  const row = docs.split("\n").find((line) => line.includes(`[${id}]`)) ?? "";
-  expect(row.split("|").map((cell) => cell.trim())).toEqual([
-    "",
-    `[${id}](${hole.source})`,
-    NAMES[hole.of],
-    hole.what,
-    MATTERS[hole.matters],
-    fixes(hole.affected),
-    "",
-  ]);
-});
+test.each(HOLES.map((hole) => [hole.id, hole] as const))(
+  "docs/reference/milvus-versions.md has %s",
+  (id, hole) => {
+    const docs = readFileSync(path.join(__dirname, "../../../docs/reference/milvus-versions.md"), "utf8");
+    const row = docs.split("\n").find((line) => line.includes(`[${id}]`)) ?? "";
+    expect(row.split("|").map((cell) => cell.trim())).toEqual([
+      "",
+      `[${id}](${hole.source})`,
+      NAMES[hole.of],
+      hole.what,
+      MATTERS[hole.matters],
+      fixes(hole.affected),
+      "",
+    ]);
+  },
+);

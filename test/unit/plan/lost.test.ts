@@ -82,7 +82,7 @@ describe("refuses any change if no other peer has the lost data", () => {
     const { steps, refusals } = planChange(spec, spec, undefined, drift);
     expect(steps).toEqual([]);
     expect(refusals.map(({ message }) => message)).toEqual([
-      expect.stringMatching(/^etcd's data is gone on peer-1, peer-2, .*docs\/rescue\.md/),
+      expect.stringMatching(/^etcd's data is gone on peer-1, peer-2, .*docs\/guides\/rescue\.md/),
     ]);
   });
 

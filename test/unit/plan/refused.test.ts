@@ -21,7 +21,7 @@ const letIn = "changing authentication and TLS comes with a later release";
 const reached = "changing how Milvus connects to its queue comes with a later release";
 const olderLine =
   "an older line can't read what a newer one has written. To go back, form a new cluster of the older line, and restore a backup of data " +
-  "that was made before the upgrade (docs/backup-data.md)";
+  "that was made before the upgrade (docs/concepts/backup-data.md)";
 const of = "of a formed cluster";
 const drives = [1, 2, 3, 4].map((n) => `/mnt/disk${n}`);
 

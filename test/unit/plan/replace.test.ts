@@ -136,8 +136,8 @@ describe("refuses to replace VMs if data would be lost", () => {
 
   test("two of three at once", () => {
     expect(paths({}, { peers: both })).toEqual([
-      "peers: cannot replace the VMs of peer-1, peer-3 in one change: etcd survives the loss of 1 peer, and a new VM starts with empty disks. If their data is lost already, restore the cluster from a backup: see docs/backup.md",
-      "peers: cannot replace the VMs of peer-1, peer-3 in one change: the pool of peer-1, peer-2, peer-3 survives the loss of 1 peer, and a new VM starts with empty disks. If their data is lost already, restore the cluster from a backup: see docs/backup.md",
+      "peers: cannot replace the VMs of peer-1, peer-3 in one change: etcd survives the loss of 1 peer, and a new VM starts with empty disks. If their data is lost already, restore the cluster from a backup: see docs/guides/backup.md",
+      "peers: cannot replace the VMs of peer-1, peer-3 in one change: the pool of peer-1, peer-2, peer-3 survives the loss of 1 peer, and a new VM starts with empty disks. If their data is lost already, restore the cluster from a backup: see docs/guides/backup.md",
     ]);
   });
 

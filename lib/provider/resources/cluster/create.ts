@@ -72,6 +72,6 @@ async function specToForm(sessions: readonly PeerSession[], wanted: ClusterSpec)
   throw failure(
     `Cluster ${wanted.name} is formed already, but is not in this state`,
     `The program differs from the cluster: ${differences(inForce, wanted).join("; ")}.\nNothing was changed. Import the ` +
-      "cluster (importFrom, docs/import.md); the next plan then shows how it would change.",
+      "cluster (importFrom, docs/guides/import.md); the next plan then shows how it would change.",
   );
 }

@@ -169,7 +169,7 @@ function warnOpenPorts({ diagnostics }: Context, spec: ClusterSpec, { peers }: S
   if (failed.length === 0) return;
   const exposed = knownHoles({ ...spec, security: { ...spec.security, internalPorts: "open" } }, spec);
   const effect =
-    "Anybody who can reach these peers may be able to read and delete all data. See docs/hardening.md.";
+    "Anybody who can reach these peers may be able to read and delete all data. See docs/guides/hardening.md.";
   const lines = [...failed, effect, ...exposed.map(({ message }) => message.replace(/ To close them.*/, ""))];
   diagnostics.warning(`The firewall of cluster ${spec.name} is not loaded on every peer`, lines.join("\n"));
 }
@@ -178,7 +178,7 @@ function warnOpenPorts({ diagnostics }: Context, spec: ClusterSpec, { peers }: S
 function warnFailingProbe({ diagnostics }: Context, spec: ClusterSpec, { peers }: StatusReply): void {
   const failed = peerErrors(peers, "probeError");
   if (failed.length === 0) return;
-  const advice = "Backups and changes may fail too. See PROBE_DOWN_ALERT in docs/alerts.md.";
+  const advice = "Backups and changes may fail too. See PROBE_DOWN_ALERT in docs/guides/alerts.md.";
   diagnostics.warning(
     `The daemons of cluster ${spec.name} can't probe Milvus`,
     [...failed, advice].join("\n"),

@@ -112,7 +112,7 @@ function refuseMissing(
   diagnostics.error(
     `Secrets of cluster ${name} are missing`,
     `Terraform leaves them out of configuration that it generates: ${missing.join(", ")}. Set each to the attribute of the same ` +
-      "name of the milvus_credentials, there and in each milvus_peer, as docs/import.md shows, and plan again.",
+      "name of the milvus_credentials, there and in each milvus_peer, as docs/guides/import.md shows, and plan again.",
     [missing[0]!],
   );
 }

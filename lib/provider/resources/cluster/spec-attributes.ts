@@ -30,7 +30,7 @@ function attributesOf(schema: z.ZodObject): Attributes {
   return Object.fromEntries(fields.map(([name, field]) => [snake(name), attributeOf(field)]));
 }
 
-/** The same schema always gets the same object, so that docs/reference.md describes it only once. */
+/** The same schema always gets the same object, so that docs/reference/properties.md describes it only once. */
 const known = new Map<z.ZodType, Shape>();
 
 function attributeOf(schema: z.ZodType): Attribute {

@@ -13,7 +13,7 @@ export function warnOfSupervisor(
     diagnostics.warning(
       `The virtual IP of ${name} is unreachable`,
       `${virtualIp.address}: ${virtualIp.error}, so clients can't use the endpoint. Check the hosts' firewalls. In most clouds an ` +
-        "address can't move between VMs: remove the virtual IP, and put a load balancer in front of the peers. See docs/failover.md.",
+        "address can't move between VMs: remove the virtual IP, and put a load balancer in front of the peers. See docs/concepts/failover.md.",
     );
   }
   if (brokenLinks || outOfService) {

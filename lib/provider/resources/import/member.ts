@@ -24,7 +24,7 @@ export function readId(type: string, text: string): ImportId {
 }
 
 const FORM =
-  "An id looks like ops@10.0.0.11?private_key_file=~/.ssh/id_ed25519&token_file=/run/secrets/milvus-token; see docs/import.md.";
+  "An id looks like ops@10.0.0.11?private_key_file=~/.ssh/id_ed25519&token_file=/run/secrets/milvus-token; see docs/guides/import.md.";
 
 /** The `ssh` attribute for a login. It has no `host` if that is the peer's `address`. */
 export function sshModel(login: ImportLogin, address: string): SshModel {

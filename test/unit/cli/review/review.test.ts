@@ -249,8 +249,8 @@ test("recreating the milvus_peer of a VM that stays is not a risk", async () => 
   expect(await rulesOf(made)).not.toContain("peer-replaced");
 });
 
-test("docs/reviewing-a-plan.md has a row for each risk, with its level", () => {
-  const docs = readFileSync(join(__dirname, "../../../../docs/reviewing-a-plan.md"), "utf8");
+test("docs/guides/reviewing-a-plan.md has a row for each risk, with its level", () => {
+  const docs = readFileSync(join(__dirname, "../../../../docs/guides/reviewing-a-plan.md"), "utf8");
   const rows = [...docs.matchAll(/^\| `([a-z-]+)` +\| (error|warning) +\|/gm)].map(([, id, level]) => [
     id,
     level,

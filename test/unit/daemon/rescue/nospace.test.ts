@@ -118,7 +118,7 @@ test("skips and reports a member that is down, and also clears the alarm of a re
 
 test("suggests looking for another cause if little space was freed", () => {
   const little = PEERS.map((peer) => ({ peer, bytesBefore: 100, bytesAfter: 95 }));
-  expect(adviceFor(little, [])).toMatch(/little was freed.*docs\/store\.md/);
+  expect(adviceFor(little, [])).toMatch(/little was freed.*docs\/reference\/store\.md/);
   expect(
     adviceFor([...little.slice(1), { peer: "peer-1", bytesBefore: 100, bytesAfter: 5 }], []),
   ).toBeUndefined();
