@@ -45,7 +45,7 @@ export interface BackupTargetProps extends Omit<TargetSettings, "s3"> {
 }
 
 export interface S3BackupTargetProps extends S3TargetSettings {
-  /** Access key. docs/guides/backup-bucket.md has the policy with the permissions that it needs. */
+  /** Access key. docs/guides/backup.md has the policy with the permissions that it needs. */
   readonly accessKey: string;
 
   /** Secret of the access key. Pass a sensitive `TerraformVariable`: a literal would be written to cdk.tf.json. */

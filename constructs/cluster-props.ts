@@ -15,8 +15,8 @@ export interface ImportProps {
   readonly tokenFile: string;
 
   /**
-   * File with the private key of the cluster's certificate authority. Needed if Terraform made the cluster and its state is lost.
-   * @default - read from the peers, which have it if `milvus-onprem init` made the cluster
+   * File with the CA key. Only needed if Terraform created the cluster with release 0.1.0, and no later release has been applied.
+   * @default - read from the peers
    */
   readonly caKeyFile?: string;
 }

@@ -20,7 +20,7 @@ export interface PeerProps {
 
   /**
    * Roles of Milvus that the peer runs. `index` exists up to 2.5, `streaming` from 2.6 on. With `["query"]` alone it is a dedicated query
-   * peer, which still has an etcd member and a load balancer.
+   * peer, which still has a load balancer and, if it is among the first five peers, an etcd member.
    * @default - all roles of the version
    */
   readonly roles?: readonly RoleName[];

@@ -136,7 +136,8 @@ function comment(field: z.ZodType): string {
   const { description, isOptional, otherwise, fallback } = fieldOf(field);
   if (description === undefined) return "";
   if (!isOptional) return `  /** ${description} */\n`;
-  const words = typeof fallback === "object" ? "the defaults of each property" : otherwise;
+  const words =
+    typeof fallback === "object" && !Array.isArray(fallback) ? "the defaults of each property" : otherwise;
   const stated = words === undefined ? JSON.stringify(fallback) : `- ${words}`;
   return `  /**\n   * ${description}\n   * @default ${stated}\n   */\n`;
 }

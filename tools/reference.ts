@@ -19,7 +19,7 @@ export function reference(constructs = declared()): string {
 
 const TOP = `<!-- Written by tools/reference.ts: edit the doc comments in constructs/ and the descriptions in lib/provider instead. -->
 
-# Reference
+# TypeScript and HCL reference
 
 Everything that you can set on a cluster: [in TypeScript](#in-typescript) and [in HCL](#in-hcl). Both describe the same clusters.
 
@@ -38,7 +38,7 @@ and a missing required value are errors. Other unknown keys are ignored with a w
 and booleans may be strings, as they are in environment variables, and null counts as not set.
 
 \`MilvusCredentials\`, \`MilvusPeerResource\` and \`MilvusClusterResource\` are the resources that these constructs create. They take the
-attributes of the HCL resources, in camelCase. The provider is added to each stack automatically; \`MilvusProvider\` adds it by hand.`;
+attributes of the HCL resources, in camelCase. The provider is added to each stack automatically; \`MilvusProvider\` adds it explicitly.`;
 
 const folder = `terraform.d/plugins/${PROVIDER_SOURCE}/${version}/linux_amd64`;
 

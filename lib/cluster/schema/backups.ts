@@ -26,7 +26,7 @@ export const backupSettings = z.strictObject({
     .string()
     .min(1)
     .default("UTC")
-    .describe("Time zone of the schedules, as an IANA name such as `Europe/Berlin`."),
+    .describe('Time zone of the schedules, as an IANA name such as `"Europe/Berlin"`.'),
   keep: keep
     .prefault({})
     .describe(
