@@ -78,7 +78,7 @@ test("every common key exists in some Milvus version, and users can set it there
 });
 
 test("docs/reference/configuration.md lists every common key, with its values and Milvus versions", () => {
-  expect(documented("Keys with a type")).toEqual(common.map(([key, k]) => rowOf(key, k)));
+  expect(documented("Typed keys")).toEqual(common.map(([key, k]) => rowOf(key, k)));
 });
 
 test("docs/reference/configuration.md says what to use instead of each key that users can't set", () => {
@@ -88,7 +88,7 @@ test("docs/reference/configuration.md says what to use instead of each key that 
       .map((key) => `\`${key}\``)
       .join(", ");
   const rows = OWNED.map(([patterns, instead]) => `| ${code(patterns)} | ${instead} |`);
-  expect(documented("Keys that are ours")).toEqual(rows);
+  expect(documented("Managed keys")).toEqual(rows);
 });
 
 /** Rows of the table in a section of the page, without the padding. */
@@ -101,15 +101,15 @@ function documented(heading: string): string[] {
 
 function rowOf(key: string, k: CommonKey): string {
   const lines = families.filter((f) => isKnownKey(key, f)).map((f) => f.line);
-  return `| \`${key}\` | ${valuesOf(k)} | ${k.meaning} | ${lines.join(", ")} |`;
+  return `| \`${key}\` | ${valuesOf(k)} | ${k.meaning} | ${lines.length === families.length ? "all" : lines.join(", ")} |`;
 }
 
 function valuesOf(k: CommonKey): string {
   if (k.type === "boolean") return "true, false";
   if (k.type === "word") return k.words.join(", ");
   if (k.type === "duration") return "duration";
-  const bounds = k.max === undefined ? `from ${k.min}` : `${k.min} to ${k.max}`;
-  return `${k.type === "whole" ? "whole" : "any"} ${bounds}${k.unit === undefined ? "" : `, ${k.unit}`}`;
+  const bounds = k.max === undefined ? `≥ ${k.min}` : `${k.min} to ${k.max}`;
+  return `${k.type === "whole" ? "integer" : "number"} ${bounds}${k.unit === undefined ? "" : `, ${k.unit}`}`;
 }
 
 test("tsc checks the values of common keys, and accepts any value for other keys", () => {
