@@ -150,10 +150,10 @@ test("tells a missing file from one that the key may not read", async () => {
 describe("the test before the first backup", () => {
   const probe = (): Promise<string[]> => probeTarget(targetAt(store.port, 0), "peer-1", signal);
 
-  test("needs exactly the permissions in docs/guides/backup-bucket.md, and leaves nothing behind", async () => {
+  test("needs exactly the permissions in docs/guides/backup.md, and leaves nothing behind", async () => {
     expect(await probe()).toEqual([]);
-    const docs = await readFile(join(__dirname, "../../../docs/guides/backup-bucket.md"), "utf8");
-    const [, text] = /## Permissions of the key.*?```json\n(.*?)```/s.exec(docs)!;
+    const docs = await readFile(join(__dirname, "../../../docs/guides/backup.md"), "utf8");
+    const [, text] = /## Bucket permissions.*?```json\n(.*?)```/s.exec(docs)!;
     const policy = JSON.parse(text!) as { Statement: { Action: string[] }[] };
     const allowed = policy.Statement.flatMap(({ Action }) => Action);
     expect([...new Set(store.asked)].sort()).toEqual(allowed.sort());

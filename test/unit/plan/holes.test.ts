@@ -81,11 +81,11 @@ test.each<[ClusterSpecInput["images"], string[]]>([
 const NAMES = { milvus: "Milvus", etcd: "etcd", minio: "MinIO" };
 const MATTERS = {
   always: "always",
-  passwords: "Milvus asks for passwords",
-  "open ports": "the port is open to others",
+  passwords: "authentication is on",
+  "open ports": "the port is exposed",
 };
 const fixes = (affected: readonly AffectedVersions[]): string =>
-  affected.flatMap(({ fixedIn }) => fixedIn ?? []).join(", ") || "no release that we know of";
+  affected.flatMap(({ fixedIn }) => fixedIn ?? []).join(", ") || "no known fix";
 
 test.each(HOLES.map((hole) => [hole.id, hole] as const))(
   "docs/reference/milvus-versions.md has %s",
