@@ -20,7 +20,7 @@ const MODULES: Readonly<Record<string, object>> = { backups, cluster, queue, set
 const DERIVED = /(Given|Compiled)<typeof (\w+)\.(\w+)>/;
 
 /**
- * lib/cluster/spec.ts with all types written out, and a description of each member. Editors show these, docs/reference.md is made from
+ * lib/cluster/spec.ts with all types written out, and a description of each member. Editors show these, docs/reference/properties.md is made from
  * them, and users don't need zod's types.
  */
 export function specDeclarations(): string {
@@ -136,7 +136,8 @@ function comment(field: z.ZodType): string {
   const { description, isOptional, otherwise, fallback } = fieldOf(field);
   if (description === undefined) return "";
   if (!isOptional) return `  /** ${description} */\n`;
-  const words = typeof fallback === "object" ? "the defaults of each property" : otherwise;
+  const words =
+    typeof fallback === "object" && !Array.isArray(fallback) ? "the defaults of each property" : otherwise;
   const stated = words === undefined ? JSON.stringify(fallback) : `- ${words}`;
   return `  /**\n   * ${description}\n   * @default ${stated}\n   */\n`;
 }

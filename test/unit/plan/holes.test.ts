@@ -81,22 +81,25 @@ test.each<[ClusterSpecInput["images"], string[]]>([
 const NAMES = { milvus: "Milvus", etcd: "etcd", minio: "MinIO" };
 const MATTERS = {
   always: "always",
-  passwords: "Milvus asks for passwords",
-  "open ports": "the port is open to others",
+  passwords: "authentication is on",
+  "open ports": "the port is exposed",
 };
 const fixes = (affected: readonly AffectedVersions[]): string =>
-  affected.flatMap(({ fixedIn }) => fixedIn ?? []).join(", ") || "no release that we know of";
+  affected.flatMap(({ fixedIn }) => fixedIn ?? []).join(", ") || "no known fix";
 
-test.each(HOLES.map((hole) => [hole.id, hole] as const))("docs/milvus-versions.md has %s", (id, hole) => {
-  const docs = readFileSync(path.join(__dirname, "../../../docs/milvus-versions.md"), "utf8");
-  const row = docs.split("\n").find((line) => line.includes(`[${id}]`)) ?? "";
-  expect(row.split("|").map((cell) => cell.trim())).toEqual([
-    "",
-    `[${id}](${hole.source})`,
-    NAMES[hole.of],
-    hole.what,
-    MATTERS[hole.matters],
-    fixes(hole.affected),
-    "",
-  ]);
-});
+test.each(HOLES.map((hole) => [hole.id, hole] as const))(
+  "docs/reference/milvus-versions.md has %s",
+  (id, hole) => {
+    const docs = readFileSync(path.join(__dirname, "../../../docs/reference/milvus-versions.md"), "utf8");
+    const row = docs.split("\n").find((line) => line.includes(`[${id}]`)) ?? "";
+    expect(row.split("|").map((cell) => cell.trim())).toEqual([
+      "",
+      `[${id}](${hole.source})`,
+      NAMES[hole.of],
+      hole.what,
+      MATTERS[hole.matters],
+      fixes(hole.affected),
+      "",
+    ]);
+  },
+);
