@@ -17,7 +17,7 @@ const MINUTES = Number(process.env.MINUTES ?? 60);
 const AWAY_MS = { least: 5_000, most: 45_000 };
 /** In the lab, where three VMs share two cores, restarting Pulsar alone takes a minute or two. */
 const HEALTHY_MS = 300_000;
-/** A peer whose links keep breaking stays out of service for up to 8 minutes after they are good (docs/failover.md). */
+/** A peer whose links keep breaking stays out of service for up to 8 minutes after they are good (docs/concepts/failover.md). */
 const HOLD_MS = 510_000;
 /** From "ok" until every client has made three successful calls in a row. */
 const CLIENTS_MS = 120_000;

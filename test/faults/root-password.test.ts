@@ -1,4 +1,4 @@
-/** An administrator changes root's password in Milvus, and then follows docs/alerts.md. */
+/** An administrator changes root's password in Milvus, and then follows docs/guides/alerts.md. */
 import { run } from "../../lab/run";
 import { eventually } from "../support/eventually";
 import { alertsOn, onPeer, rootPassword, statusOf, untilHealthy } from "../support/peers";

@@ -12,7 +12,7 @@ import { sharedCluster } from "../support/shared-cluster";
 jest.setTimeout(15 * 60_000);
 
 /**
- * docs/failover.md has the usual times, but here, all VMs share two cores. Only long runs measure, because short ones run other tests at
+ * docs/concepts/failover.md has the usual times, but here, all VMs share two cores. Only long runs measure, because short ones run other tests at
  * the same time.
  */
 const GAP_MS = 10_000;
