@@ -10,7 +10,10 @@ const SETTLE_MS = 120_000;
 const MEASURE_MS = 60_000;
 
 /** From the kernel and Docker, independent of the daemon's own metrics. */
-async function usage(lab: Lab, vm: number): Promise<{ atMs: number; cpuMs: number; rssMib: number }> {
+async function usage(
+  lab: Lab,
+  vm: number,
+): Promise<{ atMs: number; cpuMs: number; rssMib: number; anonMib: number }> {
   const script = "cd /proc/$(pgrep -f '^node /usr/local/bin/milvus-onprem daemon') && cat stat status";
   const text = await onPeer(lab, vm, script);
   // utime, stime, cutime and cstime, in ticks of 10 ms (proc(5)).
@@ -20,7 +23,12 @@ async function usage(lab: Lab, vm: number): Promise<{ atMs: number; cpuMs: numbe
     .slice(11, 15)
     .map(Number);
   const mib = (name: string): number => Number(new RegExp(`${name}:\\s+(\\d+)`).exec(text)![1]) / 1024;
-  return { atMs: performance.now(), cpuMs: 10 * ticks.reduce((a, b) => a + b), rssMib: mib("VmRSS") };
+  return {
+    atMs: performance.now(),
+    cpuMs: 10 * ticks.reduce((a, b) => a + b),
+    rssMib: mib("VmRSS"),
+    anonMib: mib("RssAnon"),
+  };
 }
 
 async function main(): Promise<void> {
@@ -29,12 +37,12 @@ async function main(): Promise<void> {
   await sleep(SETTLE_MS);
   const before = await all();
   await sleep(MEASURE_MS);
-  for (const [i, { atMs, cpuMs, rssMib }] of (await all()).entries()) {
+  for (const [i, { atMs, cpuMs, rssMib, anonMib }] of (await all()).entries()) {
     const percent = (100 * (cpuMs - before[i]!.cpuMs)) / (atMs - before[i]!.atMs);
     const stats = await onPeer(lab, i + 1, "docker stats --no-stream --format '{{.MemUsage}}' milvus-onprem");
     const mib = Number(/^([\d.]+)MiB/.exec(stats)![1]);
     const isMissed = percent > TARGET.cpuPercent || mib > TARGET.memoryMib;
-    const memory = `${mib.toFixed(0)} MiB in docker stats, ${rssMib.toFixed(0)} MiB resident with Node's binary`;
+    const memory = `${mib.toFixed(0)} MiB in docker stats (with page cache), ${anonMib.toFixed(0)} MiB anonymous, ${rssMib.toFixed(0)} MiB resident with Node's binary`;
     console.log(`peer-${i + 1}: ${percent.toFixed(1)} % of a core, ${memory}${isMissed ? ": MISSED" : ""}`);
     if (isMissed) process.exitCode = 1;
   }
