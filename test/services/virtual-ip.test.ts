@@ -83,6 +83,8 @@ test.each([
     expect([await check("vip-3"), await check(`vip-${i}`)]).toEqual(["taken", "free"]);
     await on("vip-3", "node", "/address", "add", virtualIp);
     expect(await check(`vip-${i}`)).toBe("taken");
+    expect(await on("vip-3", "node", "/address", "yield", virtualIp)).toBe("removed");
+    expect(await on(`vip-${i}`, "node", "/address", "yield", virtualIp)).toBe("kept");
     for (const machine of ["vip-3", `vip-${i}`]) await on(machine, "node", "/address", "remove", virtualIp);
     expect(await check("vip-3")).toBe("free");
     await signal(`vip-${i}`, "server", "KILL");

@@ -34,7 +34,10 @@ export const DATA_PATH = ["nginx", "proxy", "standalone"];
 
 export interface HolderOptions extends Pick<Prober, "connect"> {
   readonly ip: string;
-  readonly address: Pick<HostAddress, "isLocal" | "add" | "remove" | "announce" | "isTaken">;
+  readonly address: Pick<
+    HostAddress,
+    "isLocal" | "add" | "remove" | "announce" | "isTaken" | "yieldToDuplicate"
+  >;
   readonly election: (campaign: Campaign) => Election;
   readonly tasks: Tasks;
   readonly holds: Holds;
@@ -190,7 +193,7 @@ export class Holder {
     this.missed.own = (await this.acceptsLocally(s)) ? 0 : this.missed.own + 1;
     if (this.missed.address % RESTORE_CHECKS !== 1 || this.missed.own > 0 || s.paused) return;
     tasks.run(MOVE_TASK, 0, async () => {
-      if (!this.holds) return;
+      if (!this.holds || (await address.isTaken())) return;
       await address.add();
       events.record("restore", ip, "it accepted no connection");
     });
@@ -202,18 +205,15 @@ export class Holder {
     const unreachable = unreachablePeers(s);
     const hasUnknown = [...s.unresponsive.keys()].some((peer) => !unreachable.includes(peer));
     const isShared = addressReports(s).some(([peer, { holds }]) => holds && peer !== s.self);
-    const hasResumed = s.sinceStallMs < OUTRANKED_MS;
-    const isInDoubt = this.holds && (this.election.term() === undefined || hasResumed || hasUnknown);
+    if (this.holds && s.sinceStallMs === 0)
+      tasks.run("yielding the virtual IP", 0, () => address.yieldToDuplicate());
+    const isInDoubt =
+      this.holds && (this.election.term() === undefined || s.sinceStallMs < OUTRANKED_MS || hasUnknown);
     if (isInDoubt) {
-      // A VM's network can return later than its CPUs, so the first probe may be lost.
-      tasks.run(
-        "checking for duplicates of the virtual IP",
-        hasResumed ? 0 : CHECK_MS.duplicates,
-        async () => {
-          this.duplicates = (await address.isTaken()) ? this.duplicates + 1 : 0;
-          this.move();
-        },
-      );
+      tasks.run("checking for duplicates of the virtual IP", CHECK_MS.duplicates, async () => {
+        this.duplicates = (await address.isTaken()) ? this.duplicates + 1 : 0;
+        this.move();
+      });
     } else if (this.wasInDoubt && this.holds && !isShared) {
       // Neighbours may have learned the duplicate's MAC address.
       this.duplicates = 0;

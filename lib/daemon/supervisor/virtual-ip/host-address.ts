@@ -10,9 +10,11 @@ import { nft } from "../../../util/nft";
 import { messageOf } from "../../../util/wait";
 
 const run = promisify(execFile);
+/** The exit code of `sh` for a missing program. */
+const NOT_FOUND = 127;
 const COMMAND_MS = 3_000;
-/** Neighbours respond within a millisecond. Shorter than a tick, so that a lost probe can be repeated at the next one. */
-export const RESPONSE_MS = 400;
+/** Neighbours respond within a millisecond. */
+const RESPONSE_MS = 500;
 /**
  * Without a reset, a client that awaits a response would hang: it has nothing to retransmit to the next holder. Without the local route,
  * it can't reconnect in between. `ss` does nothing on a kernel without CONFIG_INET_DIAG_DESTROY.
@@ -20,6 +22,13 @@ export const RESPONSE_MS = 400;
 const REMOVE = `ip route delete local "$1" dev "$2" table local
 ss --kill --tcp --numeric src "[\${1%/*}]" >/dev/null
 exec ip address delete "$1" dev "$2"`;
+/** Exits with 1 if another host has the address. With IPv6, a VM that has it responds to its own solicitation. */
+const PROBE = {
+  ip: `exec arping -D -q -c 1 -I "$2" "\${1%/*}"`,
+  ip6: `! ndisc6 -q -m -r 1 -w 300 "\${1%/*}" "$2" | grep : | grep -qvi "$3"`,
+};
+/** A VM's network can return later than its CPUs. */
+export const RESUME_PROBES = { count: 10, intervalMs: 200 };
 
 export interface HostAddressOptions {
   /** A file that names the address while this VM has it, so that it can be removed without the spec. */
@@ -32,7 +41,7 @@ export interface HostAddressOptions {
 export class HostAddress {
   private readonly isV6: boolean;
   /** Address family, as nftables calls it. */
-  private readonly family: string;
+  private readonly family: keyof typeof PROBE;
   private readonly table: string;
   /** As a network of one address. */
   private readonly single: string;
@@ -66,7 +75,11 @@ export class HostAddress {
 
   async remove(): Promise<void> {
     const found = localAddresses().find(({ address }) => this.is(address));
-    if (found) await run("sh", ["-c", REMOVE, "sh", this.single, found.name], { timeout: COMMAND_MS });
+    if (found)
+      await this.shell(REMOVE, found, COMMAND_MS).catch((error: unknown) => {
+        // yieldToDuplicate may have been faster.
+        if (this.isLocal()) throw error;
+      });
     if (this.o.marker) await rm(this.o.marker, { force: true });
     this.stopForwarding();
   }
@@ -84,12 +97,30 @@ export class HostAddress {
 
   /** Whether another host responds to the address. */
   async isTaken(): Promise<boolean> {
-    const { address } = this.ip;
-    const { name, mac } = this.interface();
-    if (!this.isV6) return (await query("arping", ["-D", "-q", "-c", "1", "-I", name, address])).code === 1;
-    // A VM that has the address responds to its own solicitation.
-    const { stdout } = await query("ndisc6", ["-q", "-m", "-r", "1", "-w", "300", address, name]);
-    return stdout.split("\n").some((line) => line.includes(":") && line.trim().toLowerCase() !== mac);
+    try {
+      await this.shell(PROBE[this.family], this.interface(), RESPONSE_MS);
+      return false;
+    } catch (error) {
+      const { code, killed } = error as { code?: unknown; killed?: boolean };
+      if (code === NOT_FOUND || (typeof code !== "number" && !killed)) throw error;
+      return code === 1;
+    }
+  }
+
+  /** Removes it as soon as another host responds. One process does both, because the daemon is busy for seconds after a VM pause. */
+  async yieldToDuplicate(): Promise<void> {
+    const { count, intervalMs } = RESUME_PROBES;
+    const script = `trap 'exit 0' USR1
+for i in $(seq ${count}); do
+  { (${PROBE[this.family]}); [ $? = 1 ] && kill -USR1 $$ && { ${REMOVE}; }; } &
+  sleep ${intervalMs / 1000}
+done
+wait`;
+    await this.shell(script, this.interface(), count * intervalMs + COMMAND_MS);
+  }
+
+  private shell(script: string, { name, mac }: LocalAddress, timeout: number): Promise<unknown> {
+    return run("sh", ["-c", script, "sh", this.single, name, mac], { timeout });
   }
 
   /** Usually there is no such table. If one stays, it does no harm to clients. */
@@ -160,17 +191,6 @@ export function sharesNetwork({ address, bits }: VirtualIp, other: string): bool
 
 async function ip(...args: string[]): Promise<string> {
   return (await run("ip", args, { timeout: COMMAND_MS })).stdout;
-}
-
-/** The code is undefined if the program got no response in time. */
-async function query(program: string, args: readonly string[]): Promise<{ code?: number; stdout: string }> {
-  try {
-    return { code: 0, stdout: (await run(program, args, { timeout: RESPONSE_MS })).stdout };
-  } catch (error) {
-    const { code, killed, stdout = "" } = error as { code?: unknown; killed?: boolean; stdout?: string };
-    if (typeof code !== "number" && !killed) throw error;
-    return { code: typeof code === "number" ? code : undefined, stdout };
-  }
 }
 
 /** Why this VM can't have a virtual IP (`10.0.0.10/24`), if that is so. */

@@ -137,6 +137,11 @@ export class Cluster {
     return a.state === "on" && b.state === "on" && this.lossOf(a, b) < 1 && this.lossOf(b, a) < 1;
   }
 
+  /** Whether another host responds to a VM's ARP probe for the virtual IP. */
+  hasDuplicateFor(vm: Vm): boolean {
+    return this.hasForeignHost || this.holders.some((other) => other !== vm && this.isLinked(vm, other));
+  }
+
   drops(from: Vm, to: Vm): boolean {
     const loss = this.lossOf(from, to);
     return loss > 0 && this.random.chance(loss);

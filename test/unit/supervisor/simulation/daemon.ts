@@ -1,5 +1,5 @@
 import { pulsarHost } from "../../../../lib/cluster/queue";
-import { RESPONSE_MS } from "../../../../lib/daemon/supervisor/virtual-ip/host-address";
+import { RESUME_PROBES } from "../../../../lib/daemon/supervisor/virtual-ip/host-address";
 import { rolesIn } from "../../../../lib/cluster/roles";
 import { virtualAddress } from "../../../../lib/cluster/virtual-ip";
 import { Election } from "../../../../lib/daemon/election/election";
@@ -148,11 +148,13 @@ export class Daemon {
         add: async () => void (vm.hasVirtualIp = true),
         remove: async () => void (vm.hasVirtualIp = false),
         announce: async () => void (vm.announcedMs = this.cluster.clock.nowMs),
-        isTaken: async () => {
-          const holders = cluster.vms.filter((other) => other !== vm && other.hasVirtualIp);
-          if (cluster.hasForeignHost || holders.some((other) => cluster.isLinked(vm, other))) return true;
-          return sleep(RESPONSE_MS).then(() => false);
+        yieldToDuplicate: async () => {
+          for (let i = 0; i < RESUME_PROBES.count && vm.hasVirtualIp; i++) {
+            if (cluster.hasDuplicateFor(vm)) vm.hasVirtualIp = false;
+            else await sleep(RESUME_PROBES.intervalMs);
+          }
         },
+        isTaken: async () => cluster.hasDuplicateFor(vm) || sleep(500).then(() => false),
       }),
       probe: {
         run: async () => {
