@@ -79,8 +79,6 @@ function optionsOf({ name, url }: EtcdMember, tls: EtcdTls, callTimeoutMs: numbe
       "grpc.keepalive_time_ms": PING_EVERY_MS,
       "grpc.keepalive_timeout_ms": PING_ANSWER_MS,
       "grpc.max_receive_message_length": ANSWER_BYTES,
-      // Nothing reads its statistics, which cost CPU time in every call.
-      "grpc.enable_channelz": 0,
     },
     defaultCallOptions: (call) => (call.isStream ? {} : { deadline: Date.now() + callTimeoutMs }),
   };

@@ -41,8 +41,7 @@ const DOCKER_MS = 120_000;
  * memory before it frees any. Of the 96 MiB, the code needs 37, and planning a change of 50 peers less than 32.
  */
 export const DAEMON_ENVIRONMENT = {
-  // For so small a heap, waking four threads to collect garbage costs more than they save.
-  NODE_OPTIONS: "--max-old-space-size=96 --max-semi-space-size=4 --v8-pool-size=1",
+  NODE_OPTIONS: "--max-old-space-size=96 --max-semi-space-size=4",
   // Of glibc (mallopt(3)): threads share what is freed, and a large buffer goes back to the system.
   MALLOC_ARENA_MAX: "2",
   MALLOC_MMAP_THRESHOLD_: "131072",

@@ -36,8 +36,6 @@ const INTERVAL_MS = {
   failingCanary: 2_000,
   slow: 10_000,
 };
-/** No read or write waits for these roles. */
-const BACKGROUND = ["datanode", "indexnode"];
 /** Older reports don't count. */
 const FRESH_MS = 2_000;
 /** A daemon without heartbeats, one before 0.3.0, responds once per reconnect. */
@@ -226,8 +224,7 @@ export class Observer {
     );
     liveness.keepOnly(running);
     for (const component of running) {
-      const usualMs = BACKGROUND.includes(component.service) ? INTERVAL_MS.slow : INTERVAL_MS.liveness;
-      const intervalMs = liveness.isSuspect(component.service) ? INTERVAL_MS.suspect : usualMs;
+      const intervalMs = liveness.isSuspect(component.service) ? INTERVAL_MS.suspect : INTERVAL_MS.liveness;
       tasks.run(`checking ${component.service}`, intervalMs, () =>
         liveness.check(s.spec, s.self, component, isServing(s.canary)),
       );
