@@ -7,6 +7,7 @@ const LAYERS = [
   ["api", "host"],
   ["docker", "etcd", "minio", "milvus", "pulsar"],
   ["backups"],
+  ["objects"],
   ["daemon"],
   ["provider"],
   ["cli"],

@@ -5,6 +5,7 @@ import type * as z from "zod";
 import * as backups from "../lib/cluster/schema/backups";
 import * as cluster from "../lib/cluster/schema/cluster";
 import { fieldOf } from "../lib/cluster/schema/field";
+import * as objects from "../lib/cluster/schema/objects";
 import * as queue from "../lib/cluster/schema/queue";
 import * as settings from "../lib/cluster/schema/settings";
 import * as storage from "../lib/cluster/schema/storage";
@@ -16,7 +17,7 @@ export const SPEC = "lib/cluster/spec";
 /** Whether fields with a default are optional (`Given`) or not (`Compiled`). */
 type Form = "Given" | "Compiled";
 
-const MODULES: Readonly<Record<string, object>> = { backups, cluster, queue, settings, storage };
+const MODULES: Readonly<Record<string, object>> = { backups, cluster, objects, queue, settings, storage };
 const DERIVED = /(Given|Compiled)<typeof (\w+)\.(\w+)>/;
 
 /**

@@ -1,6 +1,8 @@
 import type { Duplex, Readable } from "node:stream";
+import type { Kind } from "../cluster/schema/objects";
 import type { Call } from "./exchange";
 import { followJobLog } from "./job-log";
+import { APPLY_OBJECT_MS, type ObjectChange, type ObjectQuery, type ObjectReply } from "./objects";
 import type { ConsoleCode, HostReply, ReadTokenReply } from "./observability";
 import { RescueClient } from "./rescue";
 import { isPinned } from "./token";
@@ -71,6 +73,15 @@ export class DaemonClient {
       this.json("POST", `/backups/${encodeURIComponent(name)}/import`, undefined, this.longMs()),
     put: (name: string, path: string, content: Call["content"]): Promise<wire.BackupFile> =>
       this.sent<wire.BackupFile>(name, path, content),
+  };
+
+  readonly objects = {
+    read: <K extends Kind>(kind: K, query: ObjectQuery<K>): Promise<ObjectReply<K>> =>
+      this.json("POST", `/objects/${kind}/read`, query),
+    apply: <K extends Kind>(kind: K, change: ObjectChange<K>): Promise<ObjectReply<K>> =>
+      this.json("POST", `/objects/${kind}/apply`, change, APPLY_OBJECT_MS),
+    drop: <K extends Kind>(kind: K, query: ObjectQuery<K>): Promise<void> =>
+      this.json("POST", `/objects/${kind}/drop`, query, this.longMs()),
   };
 
   readonly images = {

@@ -2,6 +2,7 @@ import type * as z from "zod";
 import * as backups from "./schema/backups";
 import type * as cluster from "./schema/cluster";
 import type { Frozen, Open } from "./schema/field";
+import type * as objects from "./schema/objects";
 import type * as queue from "./schema/queue";
 import * as settings from "./schema/settings";
 import type * as storage from "./schema/storage";
@@ -113,3 +114,11 @@ export interface CompileResult {
   readonly spec?: ClusterSpec;
   readonly problems: readonly Problem[];
 }
+
+export type DatabaseSettings = Given<typeof objects.databaseSettings>;
+export type CollectionSettings = Given<typeof objects.collectionSettings>;
+export type FieldProps = Given<typeof objects.field>;
+export type IndexProps = Given<typeof objects.index>;
+export type FunctionProps = Given<typeof objects.milvusFunction>;
+export type RoleSettings = Given<typeof objects.roleSettings>;
+export type GrantProps = Given<typeof objects.grant>;

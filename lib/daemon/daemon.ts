@@ -32,6 +32,7 @@ import { metricsRoutes } from "./api/routes/metrics";
 import { monitoringRoutes } from "./api/routes/monitoring";
 import { type PeerActions, peerRoutes } from "./api/routes/peer";
 import { rescueRoutes } from "./api/routes/rescue";
+import { objectRoutes } from "./api/routes/objects";
 import { supervisorRoutes } from "./api/routes/supervisor";
 import type { DaemonConfig } from "./config";
 import { LimitedAccess } from "./console/access";
@@ -205,6 +206,7 @@ export class Daemon implements PeerActions {
       ...joinRoutes(this.joining),
       ...jobRoutes({ types: JOB_TYPES, cluster: () => this.member() }),
       ...backupRoutes(async () => this.member().backups()),
+      ...objectRoutes(async () => this.member().milvus()),
       ...internalRoutes({
         tasks: PEER_TASKS,
         dataRoot: config.identity.dataRoot,

@@ -5,9 +5,12 @@ import { peerClient } from "../api/peers";
 import type { StagedSecrets } from "../api/wire";
 import type { BackupTarget } from "../backups/target";
 import { canonicalJson } from "../cluster/canonical";
+import { clientAddress } from "../cluster/host";
 import type { ClusterSpec, PeerAddress } from "../cluster/spec";
 import { etcdMembers } from "../etcd/client";
 import { EtcdAdapter } from "../etcd/adapter";
+import { openMilvus } from "../milvus/client";
+import type { MilvusEndpoint } from "../objects";
 import { monotonicMs } from "../util/clock";
 import { Conflict } from "../util/errors";
 import { HttpClient } from "../util/http";
@@ -349,6 +352,17 @@ export class Runtime {
   /** Where this cluster's backups are stored. */
   async backups(): Promise<BackupTarget> {
     return this.adapters.backups.target(this.spec, (await this.o.secrets.of(this.spec)).cluster);
+  }
+
+  /** Milvus, through this peer's load balancer. */
+  async milvus(): Promise<MilvusEndpoint> {
+    const { spec } = this;
+    const address = clientAddress(spec, this.o.config.identity.address, spec.ports.lb);
+    const root = { username: "root", password: (await this.o.secrets.of(spec)).cluster.milvusRootPassword };
+    return {
+      version: spec.version,
+      open: ({ username, password } = root) => openMilvus(address, password, { username }),
+    };
   }
 
   /** What the supervisor knows; undefined before this peer is a member. */

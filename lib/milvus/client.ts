@@ -17,14 +17,18 @@ export interface ClientLimits {
   readonly maxResponseBytes?: number;
 }
 
-/** A client of this cluster's Milvus that is connected as root. The caller closes it. */
+/** A client of this cluster's Milvus that is connected, by default as root. The caller closes it. */
 export function openMilvus(
   address: string,
   password: string,
-  { connectMs = CONNECT_MS, ...limits }: ClientLimits & { readonly connectMs?: number } = {},
+  {
+    connectMs = CONNECT_MS,
+    username = "root",
+    ...limits
+  }: ClientLimits & { readonly connectMs?: number; readonly username?: string } = {},
 ): Promise<MilvusClient> {
   const tls = address.startsWith("https://") ? TLS : undefined;
-  return connectMilvus({ address, username: "root", password, timeout: connectMs, tls }, limits);
+  return connectMilvus({ address, username, password, timeout: connectMs, tls }, limits);
 }
 
 /** A connected client of any Milvus. The caller closes it. */

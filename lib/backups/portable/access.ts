@@ -12,7 +12,7 @@ const ANY = "*";
 const BUILT_IN_GROUP = /^(Cluster|Database|Collection)(ReadOnly|ReadWrite|Admin)$/;
 
 type PrivilegeGroup = NonNullable<AccessEntry["privilegeGroups"]>[number];
-type RoleGrant = AccessEntry["roles"][number]["grants"][number];
+export type RoleGrant = AccessEntry["roles"][number]["grants"][number];
 
 /** Whether the server has users at all: Milvus Lite hasn't. */
 export async function knowsAccess(calls: MilvusCalls): Promise<boolean> {
@@ -25,24 +25,35 @@ export async function describeAccess(
   databases: readonly string[],
 ): Promise<AccessEntry | undefined> {
   if (!(await knowsAccess(calls))) return undefined;
-  type Users = { results: { user: { name: string }; roles: { name: string }[] }[] };
-  type Roles = { results: { role: { name: string } }[] };
-  const users = await calls.ask<Users>("list users", "SelectUser", { include_role_info: true });
-  const roles = await calls.ask<Roles>("list roles", "SelectRole", {});
-  const names = roles.results.map(({ role }) => role.name).sort();
+  const names = await listRoles(calls);
   return {
     privilegeGroups: await listGroups(calls),
-    users: users.results
-      .map((u) => ({ name: u.user.name, roles: u.roles.map((r) => r.name).sort() }))
-      .sort((a, b) => (a.name < b.name ? -1 : 1)),
+    users: await listUsers(calls),
     roles: await Promise.all(
       names.map(async (name) => ({ name, grants: await grantsOf(calls, name, databases) })),
     ),
   };
 }
 
+export async function listUsers(calls: MilvusCalls): Promise<AccessEntry["users"]> {
+  type Reply = { results: { user: { name: string }; roles: { name: string }[] }[] };
+  const { results } = await calls.ask<Reply>("list users", "SelectUser", { include_role_info: true });
+  return results
+    .map((u) => ({ name: u.user.name, roles: u.roles.map((r) => r.name).sort() }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+export async function listRoles(calls: MilvusCalls): Promise<string[]> {
+  const { results } = await calls.ask<{ results: { role: { name: string } }[] }>(
+    "list roles",
+    "SelectRole",
+    {},
+  );
+  return results.map(({ role }) => role.name).sort();
+}
+
 /** The custom privilege groups; undefined if this Milvus has no privilege groups. */
-async function listGroups(calls: MilvusCalls): Promise<PrivilegeGroup[] | undefined> {
+export async function listGroups(calls: MilvusCalls): Promise<PrivilegeGroup[] | undefined> {
   type Reply = { privilege_groups: { group_name: string; privileges: { name: string }[] }[] };
   const reply = await calls.askIfKnown<Reply>("list privilege groups", "ListPrivilegeGroups", {});
   return reply?.privilege_groups
@@ -54,7 +65,7 @@ async function listGroups(calls: MilvusCalls): Promise<PrivilegeGroup[] | undefi
 }
 
 /** OperatePrivilege rejects groups, and would widen a global privilege from one collection to all. */
-function needsV2(
+export function needsV2(
   { object, objectName, privilege }: RoleGrant,
   groups: readonly PrivilegeGroup[] = [],
 ): boolean {
@@ -76,7 +87,7 @@ export async function accessWarnings(
   return [`this Milvus has no privilege groups, so these grants are left out: ${newer.join(", ")}`];
 }
 
-async function grantsOf(
+export async function grantsOf(
   calls: MilvusCalls,
   role: string,
   databases: readonly string[],
@@ -118,16 +129,23 @@ export async function restoreAccess(
     if (!BUILT_IN_ROLES.includes(name)) await createRole(calls, name);
     for (const grant of grants) {
       const v2 = needsV2(grant, groups);
-      if (existing || !v2) await give(calls, name, grant, nameHere, v2);
+      if (existing || !v2) await operateGrant(calls, "Grant", name, renamed(grant, nameHere), v2);
     }
   }
   const { usernames } = await calls.ask<{ usernames: string[] }>("list users", "ListCredUsers", {});
   for (const user of access.users.filter(({ name }) => usernames.includes(name))) {
-    for (const role_name of user.roles) {
-      const request = { username: user.name, role_name, type: "AddUserToRole" };
-      await calls.ask(`give role ${role_name} to user ${user.name}`, "OperateUserRole", request);
-    }
+    for (const role of user.roles) await operateUserRole(calls, "AddUserToRole", user.name, role);
   }
+}
+
+export async function operateUserRole(
+  calls: MilvusCalls,
+  type: "AddUserToRole" | "RemoveUserFromRole",
+  username: string,
+  role_name: string,
+): Promise<void> {
+  const what = type === "AddUserToRole" ? `grant role ${role_name} to` : `revoke role ${role_name} from`;
+  await calls.ask(`${what} user ${username}`, "OperateUserRole", { username, role_name, type });
 }
 
 /** Adds to a group that exists, as a restore does for roles. */
@@ -145,7 +163,7 @@ async function restoreGroup(
     await calls.ask(what, "OperatePrivilegeGroup", { group_name, privileges, type: "AddPrivilegesToGroup" });
 }
 
-async function createRole(calls: MilvusCalls, role: string): Promise<void> {
+export async function createRole(calls: MilvusCalls, role: string): Promise<void> {
   try {
     await calls.ask(`create role ${role}`, "CreateRole", { entity: { name: role } });
   } catch (error) {
@@ -153,18 +171,22 @@ async function createRole(calls: MilvusCalls, role: string): Promise<void> {
   }
 }
 
-async function give(
+function renamed(grant: RoleGrant, nameHere: (c: CollectionName) => CollectionName): RoleGrant {
+  if (grant.object === "User" || grant.objectName === ANY) return grant;
+  const { database, name } = nameHere({ database: grant.database, name: grant.objectName });
+  return { ...grant, database, objectName: name };
+}
+
+export async function operateGrant(
   calls: MilvusCalls,
+  type: "Grant" | "Revoke",
   role: string,
   { database, object, objectName, privilege }: RoleGrant,
-  nameHere: (c: CollectionName) => CollectionName,
   v2: boolean,
 ): Promise<void> {
-  const of = { database, name: objectName };
-  const to = object !== "User" && objectName !== ANY ? nameHere(of) : of;
-  const grant = { role: { name: role }, db_name: to.database, grantor: { privilege: { name: privilege } } };
-  const what = `grant ${privilege} on ${object} ${to.name} to role ${role}`;
-  const entity = { ...grant, object: { name: object }, object_name: to.name };
-  if (v2) await calls.ask(what, "OperatePrivilegeV2", { ...grant, collection_name: to.name, type: "Grant" });
-  else await calls.ask(what, "OperatePrivilege", { entity, type: "Grant" });
+  const grant = { role: { name: role }, db_name: database, grantor: { privilege: { name: privilege } } };
+  const what = `${type.toLowerCase()} ${privilege} on ${object} ${objectName} for role ${role}`;
+  const entity = { ...grant, object: { name: object }, object_name: objectName };
+  if (v2) await calls.ask(what, "OperatePrivilegeV2", { ...grant, collection_name: objectName, type });
+  else await calls.ask(what, "OperatePrivilege", { entity, type });
 }

@@ -2,7 +2,7 @@ import { messageOf } from "../../util/wait";
 import type { CollectionEntry, DataManifest, ReadWindow, RowFile } from "../manifest";
 import { unreadableRows } from "../warnings";
 import { describeAccess } from "./access";
-import { paramsOf, type MilvusCalls } from "./calls";
+import type { MilvusCalls } from "./calls";
 import type { CompletenessCheck } from "./completeness";
 import type { EngineContext } from "./context";
 import { isDenied } from "./errors";
@@ -18,7 +18,7 @@ import {
 } from "./names";
 import { MAX_ROWS, sourceOf, withConnections, type Connections } from "./query";
 import { saveRows } from "./save";
-import { describe } from "./schema";
+import { databaseProperties, describe } from "./schema";
 import { whileLoaded, withoutLeftovers } from "./temporary-load";
 
 export interface BackupOptions {
@@ -62,7 +62,7 @@ export function backupData(ctx: EngineContext, o: BackupOptions): Promise<DataMa
       read,
       collections,
       databases: await Promise.all(
-        databases.map(async (name) => ({ name, properties: await propertiesOf(calls, name) })),
+        databases.map(async (name) => ({ name, properties: await databaseProperties(calls, name) })),
       ),
       ...(o.databases || o.collections
         ? {}
@@ -158,13 +158,6 @@ function checkText({ rows, sourceRows, unreadableKeys = [] }: CollectionEntry): 
       ? ""
       : " (the difference is duplicate keys or concurrent writes)";
   return `checked against ${sourceRows} in the source${why}`;
-}
-
-async function propertiesOf(calls: MilvusCalls, database: string): Promise<Record<string, string>> {
-  type Reply = { properties: { key: string; value: string }[] };
-  const what = `describe database ${database}`;
-  const reply = await calls.askIfKnown<Reply>(what, "DescribeDatabase", { db_name: database });
-  return paramsOf(reply?.properties);
 }
 
 /** From the first beginning to the last end. */

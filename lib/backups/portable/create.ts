@@ -3,6 +3,7 @@ import { pairsOf, type MilvusCalls } from "./calls";
 import { knowsIndex } from "./fit";
 import { fullName, where, type CollectionName } from "./names";
 import { encodeMessage } from "./protocol";
+import type { Described } from "./schema";
 import { memberName } from "./structs";
 import { scalarOf } from "./types";
 
@@ -10,7 +11,7 @@ import { scalarOf } from "./types";
 const INTERNAL_PROPERTY = /^(cipher\.|max_field_id$|dynamicfield\.enabled$)/;
 
 /** Creates an empty collection like one of a backup, with its partitions, under another name. */
-export async function createLike(calls: MilvusCalls, c: CollectionEntry, as: CollectionName): Promise<void> {
+export async function createLike(calls: MilvusCalls, c: Described, as: CollectionName): Promise<void> {
   const keyed = c.fields.some(({ partitionKey }) => partitionKey);
   const request = {
     ...where(as),
@@ -51,7 +52,7 @@ export async function createIndex(
   await calls.ask(`create index ${name} of ${fullName(c)}`, "CreateIndex", request);
 }
 
-function collectionSchema(c: CollectionEntry, name: string): object {
+function collectionSchema(c: Described, name: string): object {
   const fieldsOf = (struct?: string): object[] =>
     c.fields.filter((f) => f.struct === struct).map(fieldSchema);
   return {
@@ -68,7 +69,7 @@ function collectionSchema(c: CollectionEntry, name: string): object {
   };
 }
 
-function fieldSchema(f: FieldEntry): object {
+export function fieldSchema(f: FieldEntry): object {
   return {
     name: memberName(f.name),
     description: f.description,

@@ -89,6 +89,16 @@ export async function describe(calls: MilvusCalls, c: CollectionName): Promise<D
   };
 }
 
+export async function databaseProperties(
+  calls: MilvusCalls,
+  database: string,
+): Promise<Record<string, string>> {
+  type Reply = { properties: Pairs };
+  const what = `describe database ${database}`;
+  const reply = await calls.askIfKnown<Reply>(what, "DescribeDatabase", { db_name: database });
+  return paramsOf(reply?.properties);
+}
+
 async function indexesOf(calls: MilvusCalls, c: CollectionName): Promise<IndexEntry[]> {
   type Reply = { index_descriptions: { index_name: string; field_name: string; params: Pairs }[] };
   try {

@@ -135,9 +135,20 @@ function fill(schema: z.ZodType, given: unknown): unknown {
   const names = new Set([...Object.keys(shape), ...Object.keys(value)]);
   const members = [...names].map((name) => {
     const member = (value as Record<string, unknown>)[name];
-    return [name, shape[name] ? fill(shape[name], member) : member];
+    const field = memberOf(type, name);
+    return [name, field ? fill(field, member) : member];
   });
   return Object.fromEntries(members.filter(([, member]) => member !== undefined));
+}
+
+/** Schema of a member of an object, or of a map of objects. */
+function memberOf(type: z.ZodType, name: string): z.ZodType | undefined {
+  if (isMapOfObjects(type)) return type.valueType;
+  return type instanceof z.ZodObject ? (type.shape as Record<string, z.ZodType>)[name] : undefined;
+}
+
+export function isMapOfObjects(type: z.ZodType): type is z.ZodRecord<z.ZodString, z.ZodObject> {
+  return type instanceof z.ZodRecord && type.valueType instanceof z.ZodObject;
 }
 
 /** The reverse of `filled`: leaves out everything that is equal to its default. */
@@ -148,6 +159,8 @@ export function unfilled<S extends z.ZodType>(schema: S, value: unknown): z.inpu
 function lean(schema: z.ZodType, value: unknown): unknown {
   const { type, fallback } = fieldOf(schema);
   if (canonicalJson(value) === canonicalJson(fallback)) return undefined;
+  if (isMapOfObjects(type) && value)
+    return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, lean(type.valueType, item)]));
   if (!(type instanceof z.ZodObject) || value === undefined) return value;
   const members = Object.entries(type.shape as Record<string, z.ZodType>)
     .map(([name, field]) => [name, lean(field, (value as Record<string, unknown>)[name])])
@@ -170,6 +183,10 @@ export function fieldProblems(schema: z.ZodType, value: unknown, path = ""): Fie
   if (type instanceof z.ZodArray)
     return (value as unknown[]).flatMap((item, i) =>
       fieldProblems(type.element as z.ZodType, item, `${path}[${i}]`),
+    );
+  if (isMapOfObjects(type))
+    return Object.entries(value as object).flatMap(([key, item]) =>
+      fieldProblems(type.valueType, item, `${path}.${key}`),
     );
   if (!(type instanceof z.ZodObject)) return [];
   return Object.entries(type.shape as Record<string, z.ZodType>).flatMap(([name, field]) =>

@@ -35,6 +35,10 @@ export function openApi(routes: readonly Route[]): Json {
       { name: "cluster", description: "The cluster as a whole" },
       { name: "jobs", description: "Long operations, which continue even if a daemon dies" },
       { name: "backups", description: "Backups in the object store" },
+      {
+        name: "objects",
+        description: "Databases, collections, aliases, roles and users, for the Terraform provider",
+      },
       { name: "peer", description: "One peer" },
       { name: "console", description: "The web console" },
       { name: "internal", description: "Requests between daemons" },

@@ -10,7 +10,7 @@ export interface Route<P = unknown, Q = unknown, B = unknown> {
   readonly path: string;
   readonly summary: string;
   readonly description?: string;
-  readonly tag: "cluster" | "jobs" | "backups" | "peer" | "console" | "internal";
+  readonly tag: "cluster" | "jobs" | "backups" | "objects" | "peer" | "console" | "internal";
   /** `open`: anybody. `member`: bearer token or a peer's certificate. `peer`: such a certificate only. */
   readonly access: "open" | "member" | "peer";
   /** Accepts the certificate of a removed peer, too. @default false */
