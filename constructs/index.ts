@@ -19,6 +19,21 @@ export { ExternalKafka } from "./external-kafka";
 export { VirtualIp, type VirtualIpProps } from "./virtual-ip";
 export { Woodpecker } from "./woodpecker";
 export { SmokeTest } from "./smoke-test";
+export { Database } from "./objects/database";
+export { Alias, type AliasProps, Collection } from "./objects/collection";
+export { Role } from "./objects/role";
+export { User, type UserOptions, type UserProps } from "./objects/user";
+export type {
+  ClusterReference,
+  CollectionOptions,
+  CollectionProps,
+  DatabaseOptions,
+  DatabaseProps,
+  DatabaseReference,
+  ObjectOptions,
+  RoleOptions,
+  RoleProps,
+} from "./objects/props";
 export { MilvusVersion } from "./milvus-version";
 export { MilvusProvider } from "./milvus-provider";
 export type { SshProps, SshLoginProps } from "./ssh";
@@ -38,8 +53,12 @@ export type {
   DataDirs,
   ExternalKafkaSettings,
   ExternalPulsarSettings,
+  FieldProps,
   FirewallProps,
+  FunctionProps,
+  GrantProps,
   Images,
+  IndexProps,
   KafkaProtocol,
   KeepSpec,
   Limits,

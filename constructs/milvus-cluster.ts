@@ -9,6 +9,10 @@ import { MilvusCredentials } from "./bindings/milvus-credentials";
 import { MilvusPeerResource } from "./bindings/milvus-peer-resource";
 import type { PeerReference } from "./bindings/peer-attributes";
 import type { ImportProps, MilvusClusterOptions, MilvusClusterProps } from "./cluster-props";
+import { Database } from "./objects/database";
+import type { DatabaseOptions, RoleOptions } from "./objects/props";
+import { Role } from "./objects/role";
+import { User, type UserOptions } from "./objects/user";
 import type { PeerProps } from "./peer-props";
 import { backupSecrets, backupsInput } from "./private/backups-input";
 import { checkedProps } from "./private/checked-props";
@@ -91,6 +95,31 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
    */
   public moveTo(formerId: string): void {
     takeResourcesOf(this, formerId);
+  }
+
+  /** Declares a database in Milvus. */
+  public addDatabase(id: string, options?: DatabaseOptions): Database {
+    return new Database(this, `database-${id}`, { ...options, name: options?.name ?? id, cluster: this });
+  }
+
+  /** Declares a user in Milvus. */
+  public addUser(id: string, options?: UserOptions): User {
+    return new User(this, `user-${id}`, { ...options, name: options?.name ?? id, cluster: this });
+  }
+
+  /** Declares a role in Milvus. */
+  public addRole(id: string, options?: RoleOptions): Role {
+    return new Role(this, `role-${id}`, { ...options, name: options?.name ?? id, cluster: this });
+  }
+
+  /** Lets another program declare objects in Milvus. It has the SSH logins and the token, so an output of it must be `sensitive`. */
+  public get access(): string {
+    return this.resource.access;
+  }
+
+  /** The Milvus version, such as "v2.6.27". */
+  public get milvusVersion(): string {
+    return this.props.version.name;
   }
 
   /** Address of the `milvus_cluster` in Terraform, for `dependsOn`. */

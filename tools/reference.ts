@@ -30,7 +30,7 @@ import { MilvusCluster, MilvusVersion, Peer } from "${name}"; // for CDK Terrain
 \`\`\`
 
 Every construct takes a scope, an id and the properties below. The scope is the stack for \`MilvusCluster\` and \`DataMilvusStatus\`, and the
-cluster for all others. A version is \`MilvusVersion.V2_6\`, or \`"2.6.27"\`. Addresses, users, keys and most other values may come from variables
+cluster for its parts. Databases, collections, aliases, users and roles take any scope. A version is \`MilvusVersion.V2_6\`, or \`"2.6.27"\`. Addresses, users, keys and most other values may come from variables
 and from other resources. [First cluster](../getting-started/first-cluster.md) has a complete program, and [examples](../../examples) has more.
 
 Constructs check their properties when the program runs, also without a compiler. A name that is close to a known one, a wrong type,

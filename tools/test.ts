@@ -67,6 +67,7 @@ const RARE = [
   "test/provider/review",
   "test/provider/tofu",
   "test/services/backup-faults",
+  "test/services/objects-lite",
   "test/services/portable-backup",
   "test/services/rescue",
   "test/faults/apply",

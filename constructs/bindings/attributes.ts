@@ -1,4 +1,5 @@
 import { Tokenization } from "cdktf";
+import { snake } from "../../lib/cluster/objects/attributes";
 
 /** Attributes of a Terraform resource by their names in Terraform. cdktf leaves out those that are undefined. */
 export type Attributes = Readonly<Record<string, unknown>>;
@@ -19,5 +20,3 @@ export function snakeKeys(value: unknown): unknown {
   const members = Object.entries(value).map(([name, member]) => [snake(name), snakeKeys(member)]);
   return Object.fromEntries(members) as Attributes;
 }
-
-const snake = (name: string): string => name.replace(/[A-Z]/g, (c) => `_${c.toLowerCase()}`);

@@ -89,6 +89,11 @@ export class MilvusClusterResource extends MilvusResource {
     return this.getStringAttribute("context");
   }
 
+  /** What objects in Milvus need to reach the cluster. Sensitive. */
+  public get access(): string {
+    return this.getStringAttribute("access");
+  }
+
   /** Read-only token of the daemons' API. Sensitive. */
   public get readToken(): string {
     return this.getStringAttribute("read_token");

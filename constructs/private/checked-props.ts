@@ -1,7 +1,7 @@
 import { Annotations, Token } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import * as z from "zod";
-import { fieldOf } from "../../lib/cluster/schema/field";
+import { fieldOf, isMapOfObjects } from "../../lib/cluster/schema/field";
 import { nearMiss } from "./near-miss";
 import type { Shape } from "./prop-schemas";
 
@@ -31,6 +31,12 @@ class Checker {
       return type.safeParse(given).success ? given : this.mistyped(type, given, path);
     if (Token.isUnresolved(given)) return given;
     if (type instanceof z.ZodObject && isObject(given)) return this.object(type.shape, given, path);
+    if (isMapOfObjects(type) && isObject(given))
+      return this.object(
+        Object.fromEntries(Object.keys(given).map((key) => [key, type.valueType.optional()])),
+        given,
+        path,
+      );
     if (type instanceof z.ZodRecord && isObject(given))
       return Object.fromEntries(this.settings(type.valueType as z.ZodType, given, path));
     if (type instanceof z.ZodArray && Array.isArray(given))
@@ -80,6 +86,7 @@ class Checker {
 }
 
 const isAbsent = (value: unknown): value is null | undefined => value === undefined || value === null;
+const isAnyScalar = (type: z.ZodType): boolean => type instanceof z.ZodUnknown || type instanceof z.ZodUnion;
 const isScalar = (value: unknown): boolean => ["string", "number", "boolean"].includes(typeof value);
 
 /** Instances of the program's own classes count; a Map, a Promise or a construct would look like an object without properties. */
@@ -99,7 +106,7 @@ function leaves(section: Members, prefix = ""): [key: string, value: unknown][] 
 function converted(type: z.ZodType, given: unknown): unknown {
   if (!isScalar(given)) return undefined;
   const text = String(given);
-  if (type instanceof z.ZodUnknown) return given;
+  if (isAnyScalar(type)) return given;
   if (type instanceof z.ZodBoolean) return text === "true" || text === "false" ? text === "true" : undefined;
   if (typeof given === "boolean") return undefined;
   if (type instanceof z.ZodNumber)
@@ -111,9 +118,10 @@ function expected(type: z.ZodType): string {
   if (type instanceof z.ZodCustom) return type.description!;
   if (type instanceof z.ZodEnum) return `one of ${type.options.map((word) => `"${word}"`).join(", ")}`;
   if (type instanceof z.ZodObject) return `an object with ${Object.keys(type.shape).join(", ")}`;
+  if (isMapOfObjects(type)) return "an object with one entry for each name";
   if (type instanceof z.ZodRecord) return "an object with Milvus settings";
   if (type instanceof z.ZodArray) return "a list";
-  return type instanceof z.ZodUnknown ? "a string, a number or a boolean" : `a ${type.def.type}`;
+  return isAnyScalar(type) ? "a string, a number or a boolean" : `a ${type.def.type}`;
 }
 
 /** Never the value itself, which may be a secret. */

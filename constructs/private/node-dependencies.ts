@@ -8,7 +8,7 @@ import {
   type TerraformStack,
 } from "cdktf";
 import type { IConstruct } from "constructs";
-import { isTagged, MILVUS_CLUSTER, PEER } from "./tag";
+import { isTagged, MILVUS_CLUSTER, MILVUS_OBJECT, PEER } from "./tag";
 
 /**
  * Supports `something.node.addDependency(cluster)`, also with a peer: every resource in `something` gets a `depends_on`. cdktf itself
@@ -19,7 +19,7 @@ export function honourNodeDependencies(stack: TerraformStack): void {
   if (!aspects.all.some((a) => a instanceof NodeDependencies)) aspects.add(new NodeDependencies());
 }
 
-/** A MilvusCluster, or a Peer. */
+/** A MilvusCluster, a Peer, or an object in Milvus. */
 type Dependency = IConstruct & ITerraformDependable;
 
 class NodeDependencies implements IAspect {
@@ -35,7 +35,7 @@ class NodeDependencies implements IAspect {
   private dependenciesOf(node: IConstruct): Dependency[] {
     return node.node.scopes
       .flatMap((scope) => scope.node.dependencies)
-      .filter((d): d is Dependency => isTagged(d, MILVUS_CLUSTER) || isTagged(d, PEER))
+      .filter((d): d is Dependency => [MILVUS_CLUSTER, PEER, MILVUS_OBJECT].some((kind) => isTagged(d, kind)))
       .filter((d) => !node.node.scopes.includes(d));
   }
 

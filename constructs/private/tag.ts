@@ -9,6 +9,7 @@ export const PULSAR_SINGLETON = symbol("PulsarSingleton");
 export const EXTERNAL_PULSAR = symbol("ExternalPulsar");
 export const EXTERNAL_KAFKA = symbol("ExternalKafka");
 export const WOODPECKER = symbol("Woodpecker");
+export const MILVUS_OBJECT = symbol("MilvusObject");
 export const VIRTUAL_IP = symbol("VirtualIp");
 
 /** Marks an object as an instance of a class. Unlike `instanceof`, this also works if there are two copies of this package. */

@@ -16,8 +16,8 @@ export function resourceSections(): string[] {
 
 function sections(kind: string, type: string, schema: Schema, described: Described): string[] {
   const all = Object.entries(schema.attributes);
-  const inputs = all.filter(([, { options }]) => !options.computed);
-  const outputs = Object.fromEntries(all.filter(([, { options }]) => options.computed));
+  const inputs = all.filter(([, { options }]) => !options.computed || options.optional);
+  const outputs = Object.fromEntries(all.filter(([, { options }]) => options.computed && !options.optional));
   const objects = inputs.flatMap(([name, attribute]) => {
     const inside = insideOf(attribute);
     if (!inside || described.has(inside)) return [];
@@ -73,7 +73,7 @@ function typeText({ shape }: Attribute, described: Described): string {
   if (!("attributes" in shape)) {
     return code("element" in shape ? `${shape.kind}(${words(shape.element)})` : shape.kind);
   }
-  const text = shape.kind === "object" ? "object" : "list of objects";
+  const text = { object: "object", objects: "list of objects", objectMap: "map of objects" }[shape.kind];
   const heading = described.get(shape.attributes);
   return heading === undefined ? text : linkTo(heading, text);
 }

@@ -15,6 +15,11 @@ const CONSTRUCTS = [
   "Woodpecker",
   "VirtualIp",
   "SmokeTest",
+  "Database",
+  "Collection",
+  "Alias",
+  "User",
+  "Role",
   "DataMilvusStatus",
 ];
 /** These are exported, too, but the text above the tables describes them. */

@@ -39,8 +39,8 @@ async function review(file: string | undefined, o: ReviewOptions): Promise<numbe
   return fails(found, o.failOn) ? EXIT.degraded : EXIT.ok;
 }
 
-function fails({ risks, clusters, peers }: Review, on: ReviewOptions["failOn"]): boolean {
+function fails({ risks, clusters, peers, objects }: Review, on: ReviewOptions["failOn"]): boolean {
   if (on === "never") return false;
-  const changes = [...clusters, ...peers].some(({ fate }) => fate !== "unchanged");
+  const changes = [...clusters, ...peers, ...objects].some(({ fate }) => fate !== "unchanged");
   return risks.length > 0 || (on === "change" && changes);
 }

@@ -68,6 +68,7 @@ const SEEN = [
   "endpoint",
   "endpoints",
   "context",
+  "access",
   "read_token",
   "leader",
   "generation",

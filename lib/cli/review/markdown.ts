@@ -2,6 +2,7 @@ import type { Effect } from "../../plan/step";
 import { count, namesText } from "../../plan/text";
 import type { FileChange } from "./files";
 import { code, fenced, folded, html, plain, table } from "./markdown-text";
+import type { ObjectReview } from "./objects";
 import type { PeerReview } from "./peers";
 import type { ClusterReview, Review, Told } from "./review";
 import type { Risk } from "./risks";
@@ -138,6 +139,7 @@ function comment(review: Review, room: Room): string {
       risks.filter(({ level }) => level === "warning"),
     ),
     peersMarkdown(review.peers),
+    objectsMarkdown(review.objects),
     ...clusters.flatMap((cluster) => clusterMarkdown(cluster, room)),
     others > 0 ? [`Resources of other providers that change: ${others}. They are not reviewed here.`] : [],
   ];
@@ -165,6 +167,13 @@ function peersMarkdown(peers: readonly PeerReview[]): string[] {
       fate === "replaced" || fate === "destroyed" ? `**${fate}**` : fate,
     ]);
   return rows.length === 0 ? [] : table(["resource", "peer", "address", "is"], rows);
+}
+
+function objectsMarkdown(objects: readonly ObjectReview[]): string[] {
+  const rows = objects
+    .filter(({ fate }) => fate !== "unchanged")
+    .map(({ kind, name, fate, steps }) => [`${kind} ${code(name)}`, fate, steps.map(plain).join("<br>")]);
+  return rows.length === 0 ? [] : table(["in Milvus", "is", "steps"], rows);
 }
 
 function clusterMarkdown(cluster: ClusterReview, room: Room): string[][] {

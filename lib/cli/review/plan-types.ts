@@ -1,13 +1,16 @@
 /** A review must not find "no risk" in values that it misreads, so a plan with other types than the provider's is rejected. */
+import { KINDS } from "../../cluster/schema/objects";
 import type { Attributes } from "../../provider/framework";
 import { objectType } from "../../provider/framework/codec";
 import type { Type } from "../../provider/protocol/value";
 import { clusterAttributes } from "../../provider/resources/cluster/schema";
+import { objectSchema } from "../../provider/resources/objects/schema";
 import { peerAttributes } from "../../provider/resources/peer/schema";
 
 const RESOURCES: Readonly<Record<string, Attributes>> = {
   milvus_cluster: clusterAttributes,
   milvus_peer: peerAttributes,
+  ...Object.fromEntries(KINDS.map((kind) => [`milvus_${kind}`, objectSchema(kind).attributes])),
 };
 
 /** The first attribute of a resource that has a wrong type, without its value. Attributes of other releases are skipped. */

@@ -1,5 +1,6 @@
 import { addressesOf, clusterChange, type ClusterChange, lines, renderedFiles } from "./attributes";
 import { type FileChange, fileChanges } from "./files";
+import { type ObjectReview, objectsOf } from "./objects";
 import { credentialsRisks, type PeerReview, peerRisks, peersOf } from "./peers";
 import { picture } from "./picture";
 import type { Sides } from "./picture-peers";
@@ -36,6 +37,7 @@ export interface Told {
 export interface Review {
   readonly clusters: readonly ClusterReview[];
   readonly peers: readonly PeerReview[];
+  readonly objects: readonly ObjectReview[];
   /** The most serious ones first. */
   readonly risks: readonly Risk[];
   /** How many resources of other providers change. */
@@ -45,15 +47,17 @@ export interface Review {
 /** Everything that a plan means for the clusters in it. */
 export function reviewOf(plan: Plan): Review {
   const peers = peersOf(plan);
+  const objects = objectsOf(plan);
   const found = plan.ours
     .filter(({ type }) => type === "milvus_cluster")
     .map((c) => reviewed(clusterChange(c), peers));
   return {
     clusters: found.map(({ review }) => review),
     peers,
+    objects: objects.map(({ review }) => review),
     risks: ordered([
       ...planRisks(plan),
-      ...found.flatMap(({ risks }) => risks),
+      ...[...found, ...objects].flatMap(({ risks }) => risks),
       ...peerRisks(peers, plan),
       ...credentialsRisks(plan),
     ]),

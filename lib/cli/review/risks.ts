@@ -23,6 +23,8 @@ export const RULES = {
   "peer-destroyed": { level: "error", text: "A VM is taken out of a cluster that stays." },
   "change-refused": { level: "error", text: "A formed cluster can't be changed this way." },
   "plan-failed": { level: "error", text: "Terraform failed while planning." },
+  "rows-deleted": { level: "error", text: "A collection is dropped or replaced, or gets a shorter TTL." },
+  "access-lost": { level: "warning", text: "A password, grant or name that clients may use stops working." },
   "cluster-forgotten": {
     level: "warning",
     text: "A cluster is removed from Terraform's state, and keeps running.",

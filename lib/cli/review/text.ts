@@ -13,8 +13,8 @@ const FATES: readonly Exclude<Fate, "unchanged">[] = [
 ];
 
 /** What a plan does, in one line. */
-export function headline({ clusters, peers, risks }: Review): string {
-  const told = [...tally(clusters, "cluster"), ...tally(peers, "peer")];
+export function headline({ clusters, peers, objects, risks }: Review): string {
+  const told = [...tally(clusters, "cluster"), ...tally(peers, "peer"), ...tally(objects, "object")];
   const found = risks.length === 0 ? "no risk found" : count(risks.length, "risk");
   const failed = risks.some(({ rule }) => rule === "plan-failed");
   const nothing = failed ? "the plan failed" : "nothing changes";
@@ -39,8 +39,8 @@ export function riskText({ message }: Risk): string {
 }
 
 /** Whether a plan has no resources of ours. */
-export function isEmpty({ clusters, peers, risks }: Review): boolean {
-  return clusters.length === 0 && peers.length === 0 && risks.length === 0;
+export function isEmpty({ clusters, peers, objects, risks }: Review): boolean {
+  return [clusters, peers, objects, risks].every(({ length }) => length === 0);
 }
 
 export const NOTHING = "There is no Milvus cluster and no peer of one in this plan.";

@@ -53,6 +53,8 @@ function typeOf({ shape }: Attribute): Type {
       return objectType(shape.attributes);
     case "objects":
       return ["list", objectType(shape.attributes)];
+    case "objectMap":
+      return ["map", objectType(shape.attributes)];
     default:
       return shape.kind;
   }
@@ -85,11 +87,13 @@ function wireAttribute(name: string, attribute: Attribute, parent: string): Wire
   };
 }
 
+const NESTING = { object: "SINGLE", objects: "LIST", objectMap: "MAP" } as const;
+
 function typing(attribute: Attribute, path: string): Pick<WireAttribute, "type" | "nested_type"> {
   const { shape } = attribute;
-  if (shape.kind !== "object" && shape.kind !== "objects") {
+  if (!("attributes" in shape)) {
     return { type: Buffer.from(JSON.stringify(typeOf(attribute))) };
   }
   const attributes = Object.entries(shape.attributes).map(([name, a]) => wireAttribute(name, a, `${path}.`));
-  return { nested_type: { attributes, nesting: shape.kind === "object" ? "SINGLE" : "LIST" } };
+  return { nested_type: { attributes, nesting: NESTING[shape.kind] } };
 }

@@ -25,7 +25,7 @@ export type Validator<T> = (value: T) => string | undefined;
 export type Shape =
   | { readonly kind: "string" | "number" | "bool" }
   | { readonly kind: "list" | "map"; readonly element: Type }
-  | { readonly kind: "object" | "objects"; readonly attributes: Attributes };
+  | { readonly kind: "object" | "objects" | "objectMap"; readonly attributes: Attributes };
 
 /** Options without the attribute's type, as the framework handles them. */
 type ErasedOptions = Omit<AttributeOptions<unknown>, "validate"> & { validate?: Validator<never> };

@@ -18,7 +18,7 @@ export interface WireDiagnostic {
 export interface WireAttribute {
   name: string;
   type?: Uint8Array;
-  nested_type?: { attributes: WireAttribute[]; nesting: "SINGLE" | "LIST" };
+  nested_type?: { attributes: WireAttribute[]; nesting: "SINGLE" | "LIST" | "MAP" };
   description: string;
   required: boolean;
   optional: boolean;

@@ -57,7 +57,7 @@ message Schema {
     Object nested_type = 10;
   }
   message Object {
-    enum NestingMode { INVALID = 0; SINGLE = 1; LIST = 2; }
+    enum NestingMode { INVALID = 0; SINGLE = 1; LIST = 2; MAP = 4; }
     repeated Attribute attributes = 1;
     NestingMode nesting = 3;
   }

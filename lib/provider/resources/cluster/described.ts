@@ -1,6 +1,7 @@
 import type { ContextExport } from "../../../api/credentials";
 import { newReadToken, tokenSha256 } from "../../../api/token";
 import type { FormRequest, StatusReply } from "../../../api/wire";
+import { canonicalJson } from "../../../cluster/canonical";
 import { DEFAULT_PORTS } from "../../../cluster/defaults";
 import { hostPort } from "../../../cluster/host";
 import type { ClusterSpec } from "../../../cluster/spec";
@@ -9,6 +10,7 @@ import { readTokenSeal } from "../../../daemon/identity/secrets";
 import { links, summary } from "../../../plan/summary";
 import { shownOnce, type ShownFiles } from "../../../plan/shown-files";
 import { renderAll } from "../../../render";
+import type { ClusterAccess } from "../objects/access";
 import type { ClusterModel } from "./schema";
 import { clusterSecrets } from "./secrets";
 
@@ -54,10 +56,36 @@ export function seen(status: StatusReply): Pick<ClusterModel, "leader" | "genera
   };
 }
 
+export const ACCESS_INPUTS = [
+  "cluster_id",
+  "version",
+  "peers",
+  "ports",
+  "ca_cert_pem",
+  "token",
+  "restore_from",
+] as const;
+type AccessInputs = Pick<ClusterModel, Exclude<(typeof ACCESS_INPUTS)[number], "restore_from">> &
+  Partial<ClusterModel>;
+
+export function accessText(m: AccessInputs): string {
+  const { cluster_id: id, version, peers, ca_cert_pem: caPem, token } = m;
+  const daemonPort = m.ports?.daemon ?? DEFAULT_PORTS.daemon;
+  return canonicalJson({
+    id,
+    version,
+    peers,
+    caPem,
+    token,
+    daemonPort,
+    isRestored: Boolean(m.restore_from),
+  } satisfies ClusterAccess);
+}
+
 /** Attributes that are derived from the cluster's token. */
 export function accessOf(
-  m: Pick<ClusterModel, "name" | "peers" | "ports" | "ca_cert_pem" | "token" | "pulsar_token_key">,
-): Pick<ClusterModel, "context" | "read_token"> {
+  m: AccessInputs & Pick<ClusterModel, "name" | "pulsar_token_key">,
+): Pick<ClusterModel, "access" | "context" | "read_token"> {
   const port = m.ports?.daemon ?? DEFAULT_PORTS.daemon;
   const context: ContextExport = {
     name: m.name,
@@ -67,5 +95,9 @@ export function accessOf(
   };
   const seal =
     m.pulsar_token_key && readTokenSeal({ pulsarTokenKey: m.pulsar_token_key }, tokenSha256(m.token));
-  return { context: JSON.stringify(context), read_token: seal ? newReadToken(m.ca_cert_pem, seal) : null };
+  return {
+    access: accessText(m),
+    context: JSON.stringify(context),
+    read_token: seal ? newReadToken(m.ca_cert_pem, seal) : null,
+  };
 }

@@ -2,13 +2,13 @@ import { compileSpec } from "../../../cluster/compile";
 import { predatesOf, withFormerDefaults } from "../../../cluster/new-defaults";
 import { inputOf } from "../../../cluster/input";
 import { sameSpec, withDaemonOf, withoutInstances } from "../../../cluster/same";
+import { snake } from "../../../cluster/objects/attributes";
 import type { ClusterSpec, ClusterSpecInput } from "../../../cluster/spec";
 import { findFamily } from "../../../cluster/version";
 import { differences } from "../../../plan/change";
 import type { Value } from "../../framework";
 import { type PeerReference, unmanaged } from "../peer-reference";
 import type { ClusterModel } from "./schema";
-import { snake } from "./spec-attributes";
 import { SPEC_ATTRIBUTES, specInput } from "./spec-input";
 
 /** A state that was updated to the current spec, and the changes that it had missed. */

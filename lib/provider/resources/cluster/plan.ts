@@ -19,7 +19,7 @@ import {
   startOf,
   type Planned,
 } from "./changes";
-import { endpointsOf, rendered } from "./described";
+import { ACCESS_INPUTS, accessText, endpointsOf, rendered } from "./described";
 import { desired, type Desired } from "./desired";
 import { capitalised } from "./peers";
 import type { ClusterAttributes, ClusterModel } from "./schema";
@@ -32,6 +32,10 @@ type Draft = DraftModel<ClusterAttributes>;
 export function planCluster(c: PlanContext<ClusterAttributes>): void {
   if (c.prior !== null) refuseOtherSecrets(c, c.prior);
   if (c.prior !== null && c.changed("token")) c.planned.context = c.planned.read_token = UNKNOWN;
+  if (ACCESS_INPUTS.some(c.changed))
+    c.planned.access = ACCESS_INPUTS.some((name) => hasUnknown(c.planned[name]))
+      ? UNKNOWN
+      : accessText(c.planned as ClusterModel);
   if (c.prior !== null && c.planned.restore_from !== null && c.changed("restore_from")) restoresNothing(c);
   const marks = secretMarks(c.planned, c.prior, lastHeard(c.private)?.spec);
   const wanted =

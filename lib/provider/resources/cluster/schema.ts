@@ -156,6 +156,12 @@ export const clusterAttributes = {
     description:
       "What the command line needs to reach the cluster, as JSON, for `milvus-onprem context add NAME --from -`.",
   }),
+  access: string({
+    ...computed,
+    sensitive: true,
+    description:
+      "For `cluster` of databases, collections, aliases, roles and users. It has the SSH logins and the token.",
+  }),
   read_token: string({
     ...computed,
     sensitive: true,

@@ -1,6 +1,7 @@
 import * as z from "zod";
+import { snake } from "../../../cluster/objects/attributes";
 import { clusterInput } from "../../../cluster/schema/cluster";
-import { fieldOf } from "../../../cluster/schema/field";
+import { fieldOf, isMapOfObjects } from "../../../cluster/schema/field";
 import type { Attribute, Attributes, Shape } from "../../framework/schema";
 
 /** `sessionTtlSeconds` is `session_ttl_seconds` in Terraform. */
@@ -23,9 +24,7 @@ type Given<T> = undefined extends T
 
 type AttributesOf<T> = { readonly [K in keyof T & string as Snake<K>]-?: Attribute<Given<T[K]>> };
 
-export const snake = (name: string): string => name.replace(/[A-Z]/g, (c) => `_${c.toLowerCase()}`);
-
-function attributesOf(schema: z.ZodObject): Attributes {
+export function attributesOf(schema: z.ZodObject): Attributes {
   const fields = Object.entries(schema.shape as Record<string, z.ZodType>);
   return Object.fromEntries(fields.map(([name, field]) => [snake(name), attributeOf(field)]));
 }
@@ -43,6 +42,7 @@ function attributeOf(schema: z.ZodType): Attribute {
 
 function shapeOf(type: z.ZodType): Shape {
   if (type instanceof z.ZodObject) return { kind: "object", attributes: attributesOf(type) };
+  if (isMapOfObjects(type)) return { kind: "objectMap", attributes: attributesOf(type.valueType) };
   if (type instanceof z.ZodRecord) return { kind: "map", element: "string" };
   if (type instanceof z.ZodArray) {
     const element = shapeOf(type.element as z.ZodType);

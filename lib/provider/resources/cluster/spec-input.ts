@@ -1,8 +1,9 @@
 import { configValue } from "../../../cluster/config-value";
+import { snake } from "../../../cluster/objects/attributes";
 import type { ClusterSpecInput, PeerInput } from "../../../cluster/spec";
 import type { PeerReference } from "../peer-reference";
 import type { ClusterModel } from "./schema";
-import { snake, specAttributes } from "./spec-attributes";
+import { specAttributes } from "./spec-attributes";
 
 /** Attributes from which the specification is compiled. */
 export const SPEC_ATTRIBUTES = [
