@@ -117,10 +117,13 @@ rarely.each([
     for (const piece of page.shownBelow(`npx ${cdk} deploy`)) expect(flush(deployed)).toContain(flush(piece));
   });
 
-  test("leads to a search with pymilvus", async () => {
-    const [, command] = /^\$ export MILVUS_PASSWORD=\$\((.*)\)$/m.exec(
-      page.block("output -raw rootPassword"),
-    )!;
+  test("leads to a search with pymilvus, as the declared user", async () => {
+    const program = page
+      .block("new MilvusCluster")
+      .replace("app.synth()", `${page.block("addDatabase")}app.synth()`);
+    writeFileSync(join(folder, "search/main.ts"), program);
+    expect(await type(`npx ${cdk} deploy --auto-approve`)).toContain("4 added, 0 changed, 0 destroyed");
+    const [, command] = /^\$ export MILVUS_PASSWORD=\$\((.*)\)$/m.exec(page.block("output -raw password"))!;
     const MILVUS_PASSWORD = await type(command!);
     writeFileSync(join(folder, "search/search.py"), page.block("from pymilvus import"));
     await type(page.block("python3 -m venv").replace(/^\$ /gm, ""));

@@ -72,12 +72,12 @@ export class Example {
     return titles;
   }
 
-  deploy(): Promise<Outcome> {
-    return this.cdktf("deploy", "--auto-approve");
+  deploy(...stacks: string[]): Promise<Outcome> {
+    return this.cdktf("deploy", ...stacks, "--auto-approve");
   }
 
-  destroy(): Promise<Outcome> {
-    return this.cdktf("destroy", "--auto-approve");
+  destroy(...stacks: string[]): Promise<Outcome> {
+    return this.cdktf("destroy", ...stacks, "--auto-approve");
   }
 
   /** The value of an output, even if it is sensitive. */

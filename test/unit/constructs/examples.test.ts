@@ -71,6 +71,14 @@ const THREE = [...SMOKED, "milvus_peer.vectors_peer-2_220A1E9A", "milvus_peer.ve
 
 const EXAMPLES: Record<string, string[]> = {
   "three-peers": [...THREE, "output.endpoint", "output.endpoints"],
+  databases: [
+    ...THREE.filter((address) => address.startsWith("milvus_")),
+    "milvus_database.vectors-search",
+    "milvus_collection.vectors-search-docs",
+    "milvus_role.vectors-api_grants",
+    "milvus_user.vectors-api",
+    ...["output.endpoint", "output.caCertPem", "output.password"],
+  ],
   "host-pools": [
     ...THREE,
     "output.endpoints",

@@ -10,6 +10,7 @@ from .channels import Channels
 from .config import Config
 from .coordinators import ActiveCoordinator
 from .etcd import Etcd
+from .grants import Grants
 from .rpc import SERVICE
 from .session import EMBEDDED, sessions_root
 from .upgrade import WRITES, Streaming
@@ -37,8 +38,7 @@ class ProxyService:
             "CreateCredential": self._users.create,
             "UpdateCredential": self._users.update,
             "DeleteCredential": self._users.delete,
-            "SelectUser": self._users.all,
-            "SelectRole": lambda _raw: milvus_pb2.SelectRoleResponse(status=success()),
+            **Grants(config, etcd, self._users).calls,
         }
 
     def wait_for_coordinator(self) -> None:

@@ -34,11 +34,6 @@ class Users:
     def names(self, _request: bytes) -> milvus_pb2.ListCredUsersResponse:
         return milvus_pb2.ListCredUsersResponse(status=success(), usernames=self._names())
 
-    def all(self, _request: bytes) -> milvus_pb2.SelectUserResponse:
-        """The stand-in has no roles."""
-        results = [milvus_pb2.UserResult(user=milvus_pb2.UserEntity(name=name)) for name in self._names()]
-        return milvus_pb2.SelectUserResponse(status=success(), results=results)
-
     def _names(self) -> list[str]:
         return [key.removeprefix(self._prefix) for key in self._etcd.under(self._prefix)]
 
