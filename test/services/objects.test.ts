@@ -314,7 +314,10 @@ test("without protection, a replacement shows its reason and rows, and keeps the
 test("removing an unprotected collection shows its current rows, not those of the last apply", async () => {
   const array = 'tags = { type = "Array", element_type = "VarChar", max_length = 20, max_capacity = 4 }';
   const tagged = collection("tagged", 'indexes = { embedding = { type = "FLAT", metric = "L2" } }');
-  const undo = peer.edit(/$/, tagged.replace(/title = .*/, array).replace("protection = true", "protection = false"));
+  const undo = peer.edit(
+    /$/,
+    tagged.replace(/title = .*/, array).replace("protection = true", "protection = false"),
+  );
   await peer.apply().finally(undo);
   const data = [1, 2].map((id) => ({ id, tags: ["a"], embedding: [1, 2, 3, 4] }));
   check((await root.insert({ collection_name: "tagged", data })).status);

@@ -40,7 +40,8 @@ export async function planDrop(kind: Kind, state: ObjectModel, c: Context): Prom
   const current = kind === "collection" ? await readObject(kind, state, c) : state;
   if (!current) return;
   refuseProtected(kind, current);
-  if (kind === "collection") c.diagnostics.warning(`The ${labelOf(kind, state)} is dropped`, `It has ${rowsText(current)}.`);
+  if (kind === "collection")
+    c.diagnostics.warning(`The ${labelOf(kind, state)} is dropped`, `It has ${rowsText(current)}.`);
 }
 
 /** Throws any other error. Terraform folds warnings with the same summary. */
