@@ -1,4 +1,6 @@
+import type { z } from "zod";
 import { events } from "./job-log";
+import type * as schemas from "./schemas/rescue";
 import type { OpenAnswer, Transport } from "./transport";
 
 /** Lines that describe the progress, and then the result. Throws if the work fails, or if the daemon stops answering. */
@@ -78,30 +80,11 @@ function connectionLost(error: Error): Error {
 }
 
 /** A peer that did not answer, and why. */
-export interface SilentPeer {
-  peer: string;
-  error: string;
-}
-
+export type SilentPeer = NospaceReport["silent"][number];
 /** The database of a member of etcd. */
-export interface EtcdDatabase {
-  peer: string;
-  isLeader: boolean;
-  /** On disk. */
-  bytes: number;
-  /** What would be left after a defragmentation. */
-  bytesInUse: number;
-}
-
+export type EtcdDatabase = NospaceReport["databases"][number];
 /** GET /rescue/nospace. */
-export interface NospaceReport {
-  cluster: string;
-  /** Members that raised the alarm NOSPACE. A removed member is listed by its id. */
-  raisedBy: string[];
-  databases: EtcdDatabase[];
-  /** Members that do not answer. */
-  silent: SilentPeer[];
-}
+export type NospaceReport = z.infer<typeof schemas.nospaceReply>;
 
 /** POST /rescue/nospace. */
 export interface NospaceRequest {
@@ -123,37 +106,10 @@ export interface NospaceResult {
 }
 
 /** What a peer has from which a new etcd could be formed. */
-export interface PeerEvidence {
-  peer: string;
-  /** `serving`: its etcd is part of a majority. `alone`: it runs, but has no majority. `down`: it doesn't answer. `none`: not a member. */
-  etcd: "serving" | "alone" | "down" | "none";
-  /** Id of its etcd cluster; absent if etcd is down. */
-  clusterId?: string;
-  /** Last revision in its data; absent if there is no data, or it can't be read. */
-  revision?: number;
-  /** Why its data can't be read. */
-  problem?: string;
-  /** The requested snapshot if it is complete on this peer, otherwise the newest complete one. */
-  snapshot?: EtcdSnapshotFile;
-  /** An earlier run has replaced etcd's data, but hasn't started Milvus. Daemons before 0.3.0 omit it. */
-  interrupted?: boolean;
-}
-
-export interface EtcdSnapshotFile {
-  file: string;
-  sha256: string;
-  bytes: number;
-  revision: number;
-}
-
+export type PeerEvidence = z.infer<typeof schemas.evidenceReply>;
+export type EtcdSnapshotFile = NonNullable<PeerEvidence["snapshot"]>;
 /** The data for the new etcd: that of a member, or a snapshot on a peer. */
-export interface RescueSource {
-  kind: "member" | "snapshot";
-  peer: string;
-  revision: number;
-  /** Name of the snapshot. */
-  file?: string;
-}
+export type RescueSource = NonNullable<ReformPlan["source"]>;
 
 /** How to form etcd again. */
 export interface ReformOptions {
@@ -171,16 +127,7 @@ export interface RestoreOptions extends Pick<ReformOptions, "without"> {
 }
 
 /** GET /rescue/etcd-quorum and /rescue/restore-etcd. */
-export interface ReformPlan {
-  cluster: string;
-  peers: PeerEvidence[];
-  silent: SilentPeer[];
-  source?: RescueSource;
-  /** What may be lost, and what else the user should know. */
-  warnings: string[];
-  /** Why it can't be done. */
-  refusal?: string;
-}
+export type ReformPlan = z.infer<typeof schemas.planReply>;
 
 /** POST /rescue/etcd-quorum. */
 export interface ReformRequest extends ReformOptions {

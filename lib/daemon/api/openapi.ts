@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { version } from "../../../package.json";
 import { BYTES } from "./registry";
-import { problemReply } from "./replies";
+import { problemReply } from "../../api/schemas/replies";
 import type { Route } from "./route";
 
 /** A JSON object. Nothing here reads the document, so it needs no types. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Job, JobLogLine } from "../../api/wire";
 import type { ClusterSpec } from "../../cluster/spec";
-import { clusterSpec } from "../api/schemas";
+import { clusterSpec } from "../../api/schemas/requests";
 
 /** A record in etcd. Fields that a newer daemon has added are kept, so that an older one never drops them. */
 const record = <S extends z.ZodRawShape>(shape: S): z.ZodType<Readonly<z.output<z.ZodObject<S>>>> =>

@@ -12,7 +12,7 @@ import { messageOf, within } from "../../util/wait";
 import { type AlertSink, firingAlert } from "../alerts/alert";
 import { conditionsOf, resolutionDetails } from "../alerts/rules";
 import { AlertTracker } from "../alerts/tracker";
-import { actionEvent, alertEvent } from "../api/replies";
+import { actionEvent, alertEvent } from "../../api/schemas/replies";
 import { Election, type ElectionOptions } from "../election/election";
 import type { ClusterRecords } from "../store/cluster-records";
 import type { ClusterKeys } from "../store/keys";

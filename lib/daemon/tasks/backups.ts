@@ -4,7 +4,7 @@ import { beyond, SNAPSHOT_NAME, SnapshotDir } from "../../backups/etcd-snapshots
 import { TEST_PATIENCE_MS } from "../../backups/stores";
 import type { Digest } from "../../backups/target";
 import { peerOf } from "../../cluster/host";
-import { clusterSpec as spec } from "../api/schemas";
+import { clusterSpec as spec } from "../../api/schemas/requests";
 import { askPeer } from "./peer-request";
 import { nothing, type Nothing, type PeerTask, type TaskContext } from "./task";
 

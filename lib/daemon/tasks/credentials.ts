@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { CertificateRequests, StagedSecrets } from "../../api/wire";
-import { renewedCertificates, stagedSecrets } from "../api/schemas";
+import { renewedCertificates, stagedSecrets } from "../../api/schemas/requests";
 import { nothing, type Nothing, type PeerTask } from "./task";
 
 const recordedToken = z.strictObject({

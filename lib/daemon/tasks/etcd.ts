@@ -6,7 +6,7 @@ import { peerOf } from "../../cluster/host";
 import { ETCD_LOG } from "../../plan/lost";
 import { peerServices } from "../../render";
 import { namesIn, unlessMissing } from "../../util/files";
-import { clusterSpec as spec } from "../api/schemas";
+import { clusterSpec as spec } from "../../api/schemas/requests";
 import { makeDataDirs } from "../forming/start";
 import type { PeerTask } from "./task";
 

@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import { basename, join } from "node:path";
 import { z } from "zod";
 import { MAY_REBOOT, REBOOT_REQUEST } from "../../cluster/paths";
-import { clusterSpec as spec } from "../api/schemas";
+import { clusterSpec as spec } from "../../api/schemas/requests";
 import type { DaemonConfig } from "../config";
 import { spaceOf } from "../disks/space";
 import { nothing, type Nothing, type PeerTask } from "./task";

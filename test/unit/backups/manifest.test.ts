@@ -11,7 +11,7 @@ import { fetchFile } from "../../../lib/backups/portable/verify";
 import { expired } from "../../../lib/backups/retention";
 import { BackupCatalog } from "../../../lib/backups/catalog";
 import { type BackupTarget, once } from "../../../lib/backups/target";
-import { backupList, backupReply } from "../../../lib/daemon/api/backup-replies";
+import { backupList, backupReply } from "../../../lib/api/schemas/backups";
 import type { Json } from "../../../lib/daemon/api/openapi";
 import fc from "../../support/property";
 import { valueOf, WORDS } from "../daemon/fuzz/values";

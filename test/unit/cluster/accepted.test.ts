@@ -1,7 +1,7 @@
 /** The daemons must accept every spec that the plan accepts. Otherwise an apply fails halfway. */
 import { BODY_LIMIT } from "../../../lib/daemon/api/registry";
 import { jobRoutes } from "../../../lib/daemon/api/routes/jobs";
-import { clusterSpec, formRequest } from "../../../lib/daemon/api/schemas";
+import { clusterSpec, formRequest } from "../../../lib/api/schemas/requests";
 import { compileSpec } from "../../../lib/cluster/compile";
 import { checkSecret, LIMITS } from "../../../lib/cluster/limits";
 import type { ClusterSpecInput } from "../../../lib/cluster/spec";

@@ -7,7 +7,7 @@ import { BackupCatalog } from "../../../backups/catalog";
 import { type BackupTarget, NotThere } from "../../../backups/target";
 import { BACKUP_NAME } from "../../../cluster/backups";
 import { BadRequest, NotFound } from "../../../util/errors";
-import { backupFile, backupList, backupReply } from "../backup-replies";
+import { backupFile, backupList, backupReply } from "../../../api/schemas/backups";
 import { BYTES } from "../registry";
 import { route, type Route } from "../route";
 import { flag } from "./cluster";

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { CertificateRequests } from "../../../api/wire";
 import type { OwnCertificates } from "../../identity/certificates";
 import { route, type Route } from "../route";
-import { renewedCertificates } from "../schemas";
+import { renewedCertificates } from "../../../api/schemas/requests";
 
 const requests: z.ZodType<CertificateRequests> = z
   .object({

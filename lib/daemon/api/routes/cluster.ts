@@ -19,7 +19,7 @@ import {
   specReply,
   statusReply,
   versionReply,
-} from "../replies";
+} from "../../../api/schemas/replies";
 import { route, type Route } from "../route";
 
 /** A value from etcd, and the revision at which it was read. */

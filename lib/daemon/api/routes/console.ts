@@ -8,7 +8,7 @@ import { Unauthorized } from "../../../util/errors";
 import type { DaemonConfig } from "../../config";
 import type { LimitedAccess } from "../../console/access";
 import { JOB_ID } from "../../jobs/queue";
-import { jobReply } from "../replies";
+import { jobReply } from "../../../api/schemas/replies";
 import { route, type Route } from "../route";
 import { consolePageRoutes } from "./console-page";
 import { idempotencyKey } from "./jobs";

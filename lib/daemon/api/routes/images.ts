@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { checkImage } from "../../../cluster/validators";
 import type { ImageOffer } from "../../images/offer";
-import { imageReply } from "../replies";
+import { imageReply } from "../../../api/schemas/replies";
 import { route, type Route } from "../route";
 
 const reference = z.string().superRefine((text, ctx) => {

@@ -10,7 +10,7 @@ import type { TermGate } from "../../tasks/remote";
 import { type PeerTask, type TaskContext, TERM_HEADER } from "../../tasks/task";
 import { InvalidRequest } from "../problem";
 import { route, type Route } from "../route";
-import { formRequest } from "../schemas";
+import { formRequest } from "../../../api/schemas/requests";
 
 export interface InternalDeps {
   readonly tasks: ReadonlyMap<string, PeerTask>;

@@ -6,7 +6,7 @@ import { jobLogStream } from "../../jobs/log";
 import { JOB_ID } from "../../jobs/queue";
 import type { JobTypes } from "../../jobs/types";
 import type { Records, Snapshot } from "../../store/records";
-import { jobPage, jobReply, jobTypeReply } from "../replies";
+import { jobPage, jobReply, jobTypeReply } from "../../../api/schemas/replies";
 import { route, type Route, type RouteReply } from "../route";
 import { atRevision, readQuery } from "./cluster";
 

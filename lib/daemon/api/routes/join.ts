@@ -9,7 +9,7 @@ import type {
   JoinTokenRequest,
   PlaceRequest,
 } from "../../../api/wire";
-import { jobReply } from "../replies";
+import { jobReply } from "../../../api/schemas/replies";
 import { route, type Route } from "../route";
 import { idempotencyKey } from "./jobs";
 

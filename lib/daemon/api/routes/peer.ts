@@ -7,9 +7,9 @@ import type {
   StagedSecrets,
   TeardownRequest,
 } from "../../../api/wire";
-import { drift, formProgress, repairReply } from "../replies";
+import { drift, formProgress, repairReply } from "../../../api/schemas/replies";
 import { route, type Route } from "../route";
-import { formRequest, stagedSecrets, teardownRequest } from "../schemas";
+import { formRequest, stagedSecrets, teardownRequest } from "../../../api/schemas/requests";
 
 export interface PeerActions {
   form(request: FormRequest): Promise<FormProgress>;

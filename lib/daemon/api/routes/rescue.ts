@@ -11,7 +11,7 @@ import { messageOf } from "../../../util/wait";
 import type { PlanOptions } from "../../rescue/plan";
 import { RESCUE_STEPS, type RescueStep } from "../../rescue/steps";
 import { EventStream } from "../event-stream";
-import { evidenceReply, nospaceReply, planReply } from "../rescue-replies";
+import { evidenceReply, nospaceReply, planReply } from "../../../api/schemas/rescue";
 import { route, type Route } from "../route";
 
 /** Work that reports its progress line by line. It continues if the client disconnects. */

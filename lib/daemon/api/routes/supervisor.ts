@@ -5,7 +5,7 @@ import type { ClusterSpec } from "../../../cluster/spec";
 import { messageOf } from "../../../util/wait";
 import type { DaemonConfig } from "../../config";
 import type { Events } from "../../supervisor/events";
-import { eventsReply, pauseReply } from "../replies";
+import { eventsReply, pauseReply } from "../../../api/schemas/replies";
 import { route, type Route } from "../route";
 import { flag } from "./cluster";
 

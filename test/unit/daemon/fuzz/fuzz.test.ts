@@ -4,7 +4,7 @@
  */
 import * as https from "node:https";
 import { listen } from "../../../../lib/daemon/api/listen";
-import { problemReply } from "../../../../lib/daemon/api/replies";
+import { problemReply } from "../../../../lib/api/schemas/replies";
 import type { Route } from "../../../../lib/daemon/api/route";
 import { withDocs } from "../../../../lib/daemon/api/routes/docs";
 import { jobRoutes } from "../../../../lib/daemon/api/routes/jobs";

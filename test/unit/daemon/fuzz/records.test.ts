@@ -2,7 +2,7 @@
 import type { Arbitrary } from "fast-check";
 import { z } from "zod";
 import type { Json } from "../../../../lib/daemon/api/openapi";
-import { clusterSpec } from "../../../../lib/daemon/api/schemas";
+import { clusterSpec } from "../../../../lib/api/schemas/requests";
 import { keys } from "../../../../lib/daemon/store/keys";
 import { atBeginning } from "../../../../lib/milvus/checkpoints";
 import { Parser } from "../../../../lib/daemon/store/snapshot";

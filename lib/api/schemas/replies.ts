@@ -1,36 +1,14 @@
+/** The types in ../wire.ts, and the OpenAPI document, are derived from these. */
 import { z } from "zod";
-import type {
-  ActionEvent,
-  AlertEvent,
-  CaReply,
-  DriftReply,
-  EventsReply,
-  FormProgress,
-  HealthReply,
-  ImageReply,
-  Job,
-  JobLogLine,
-  JobPage,
-  JobTypeReply,
-  LeaderReply,
-  LoadedReply,
-  Pause,
-  PeerState,
-  ProblemReply,
-  RepairReply,
-  SpecReply,
-  StatusReply,
-  VersionReply,
-} from "../../api/wire";
-import { clusterSpec } from "./schemas";
-
-/** Schemas of the API's replies, for its document. lib/api/wire.ts explains the fields. */
+import type { Disk } from "../../plan/disk";
+import type { FormStepKind } from "../../plan/form";
+import { clusterSpec } from "./requests";
 
 const isoTime = z.iso.datetime().describe("ISO 8601, UTC");
-const peerState: z.ZodType<PeerState> = z.enum(["unjoined", "forming", "member", "removed"]);
+const peerState = z.enum(["unjoined", "forming", "member", "removed"]);
 const term = z.string().describe("grows with each change of leader");
 
-export const problemReply: z.ZodType<ProblemReply> = z
+export const problemReply = z
   .object({
     type: z.string(),
     title: z.string(),
@@ -40,31 +18,48 @@ export const problemReply: z.ZodType<ProblemReply> = z
   })
   .meta({ id: "Problem" });
 
-export const healthReply: z.ZodType<HealthReply> = z
-  .object({ status: z.enum(["ok", "degraded"]), state: peerState, reason: z.string().optional() })
+export const healthReply = z
+  .object({
+    status: z.enum(["ok", "degraded"]),
+    state: peerState,
+    reason: z.string().optional().describe("why it is degraded; public"),
+  })
   .meta({ id: "Health" });
 
-export const versionReply: z.ZodType<VersionReply> = z
-  .object({ version: z.string(), node: z.string() })
-  .meta({ id: "Version" });
+export const versionReply = z.object({ version: z.string(), node: z.string() }).meta({ id: "Version" });
 
-export const imageReply: z.ZodType<ImageReply> = z
+export const imageReply = z
   .object({
-    state: z.enum(["here", "busy", "coming", "absent"]),
+    state: z
+      .enum(["here", "busy", "coming", "absent"])
+      .describe("`busy`: it is sending the image to others; `coming`: it is fetching it"),
     bytes: z.int().optional(),
     at: z.string().optional().describe("changes while there is progress"),
   })
   .meta({ id: "Image" });
 
-export const caReply: z.ZodType<CaReply> = z.object({ certPem: z.string() }).meta({ id: "Ca" });
+export const caReply = z.object({ certPem: z.string() }).meta({ id: "Ca" });
 
-export const leaderReply: z.ZodType<LeaderReply> = z
-  .object({ leader: z.object({ peer: z.string(), address: z.string(), term }).optional() })
+export const leaderReply = z
+  .object({
+    leader: z
+      .object({ peer: z.string(), address: z.string(), term })
+      .optional()
+      .describe("absent without a quorum, and for up to the TTL after a leader has died"),
+  })
   .meta({ id: "Leader" });
 
-export const specReply: z.ZodType<SpecReply> = z
-  .object({ generation: z.int(), digest: z.string(), spec: clusterSpec })
-  .meta({ id: "Spec" }) as z.ZodType<SpecReply>;
+export const specReply = z
+  .object({
+    generation: z.int(),
+    digest: z.string(),
+    spec: clusterSpec,
+    unfinished: z
+      .object({ job: z.string(), spec: clusterSpec })
+      .optional()
+      .describe("a change that has begun but not ended"),
+  })
+  .meta({ id: "Spec" });
 
 export const drift = z
   .strictObject({
@@ -81,7 +76,7 @@ export const drift = z
   })
   .meta({ id: "Drift" });
 
-export const driftReply: z.ZodType<DriftReply> = z
+export const driftReply = z
   .object({
     generation: z.int().describe("of the spec that the peers were compared with"),
     found: z.array(drift),
@@ -91,8 +86,14 @@ export const driftReply: z.ZodType<DriftReply> = z
   })
   .meta({ id: "DriftReport" });
 
-export const actionEvent: z.ZodType<ActionEvent> = z
-  .object({ at: isoTime, peer: z.string(), action: z.string(), target: z.string(), reason: z.string() })
+export const actionEvent = z
+  .object({
+    at: isoTime,
+    peer: z.string(),
+    action: z.string(),
+    target: z.string().describe("a component, a peer, or the virtual IP"),
+    reason: z.string(),
+  })
   .meta({ id: "Event" });
 
 const alert = z.object({
@@ -101,7 +102,7 @@ const alert = z.object({
   summary: z.string(),
 });
 
-export const alertEvent: z.ZodType<AlertEvent> = alert
+export const alertEvent = alert
   .extend({
     at: isoTime,
     peer: z.string(),
@@ -109,7 +110,7 @@ export const alertEvent: z.ZodType<AlertEvent> = alert
   })
   .meta({ id: "AlertEvent" });
 
-export const eventsReply: z.ZodType<EventsReply> = z
+export const eventsReply = z
   .object({
     events: z.array(actionEvent).describe("oldest first"),
     alerts: z.array(alertEvent).optional().describe("oldest first"),
@@ -119,15 +120,13 @@ export const eventsReply: z.ZodType<EventsReply> = z
   })
   .meta({ id: "Events" });
 
-export const pauseReply: z.ZodType<Pause> = z
-  .object({ since: isoTime, reason: z.string().optional() })
-  .meta({ id: "Pause" });
+export const pauseReply = z.object({ since: isoTime, reason: z.string().optional() }).meta({ id: "Pause" });
 
-export const repairReply: z.ZodType<RepairReply> = z
+export const repairReply = z
   .object({ services: z.array(z.string()).describe("components whose containers were restored") })
   .meta({ id: "Repair" });
 
-export const loadedReply: z.ZodType<LoadedReply> = z
+export const loadedReply = z
   .object({
     collections: z.array(
       z.object({
@@ -156,7 +155,7 @@ const operation = z.object({
 
 const service = z.object({ reads: operation, writes: operation }).meta({ id: "Service" });
 
-const disk = z
+const disk: z.ZodType<Disk> = z
   .object({
     path: z.string(),
     holds: z.array(z.string()).describe("whose data: etcd, minio, pulsar, milvus, docker"),
@@ -212,7 +211,7 @@ const peer = z
   })
   .meta({ id: "Peer" });
 
-export const statusReply: z.ZodType<StatusReply> = z
+export const statusReply = z
   .object({
     cluster: z
       .object({ id: z.string(), name: z.string(), version: z.string(), generation: z.int() })
@@ -228,20 +227,33 @@ export const statusReply: z.ZodType<StatusReply> = z
       })
       .optional()
       .describe("where clients connect, and which peer has that address now"),
-    brokenLinks: z.array(z.object({ from: z.string(), to: z.string(), lossPercent: z.int() })).optional(),
+    brokenLinks: z
+      .array(
+        z.object({
+          from: z.string(),
+          to: z.string(),
+          lossPercent: z.int().describe("100 if the link is down"),
+        }),
+      )
+      .optional(),
     outOfService: z
       .object({ peer: z.string(), reason: z.string() })
       .optional()
       .describe("the peer that the others isolate because of broken links"),
     paused: pauseReply.optional().describe("automatic actions are off"),
-    waitingFor: z.string().optional(),
+    waitingFor: z.string().optional().describe("what bootstrapping waits for"),
     resilience: z.array(z.string()).describe("what else may fail without an outage, one line per layer"),
     tolerance: z
       .object({ etcd: z.int(), reads: z.int().optional(), writes: z.int().optional() })
       .optional()
       .describe("how many more peers, whichever they are, may fail right now"),
     capacity: z
-      .object({ raw: z.number(), usable: z.number(), used: z.number(), available: z.number() })
+      .object({
+        raw: z.number(),
+        usable: z.number().describe("without parity"),
+        used: z.number().describe("with parity"),
+        available: z.number(),
+      })
       .optional()
       .describe("of MinIO's drives that are online, in bytes"),
     service: service
@@ -251,21 +263,21 @@ export const statusReply: z.ZodType<StatusReply> = z
       ),
     health: z
       .enum(["ok", "degraded", "down", "stopped", "unformed"])
-      .describe("`degraded`: something is down, but clients can read and write"),
+      .describe("`degraded`: something is down, but clients can read and write; `down`: they can't"),
     peers: z.array(peer),
   })
   .meta({ id: "Status" });
 
 const stepState = z.enum(["pending", "running", "done", "failed"]);
 
-export const formProgress: z.ZodType<FormProgress> = z
+export const formProgress = z
   .object({
     peer: z.string(),
     state: z.enum(["idle", "running", "failed", "done"]),
-    specDigest: z.string().optional(),
+    specDigest: z.string().optional().describe("SHA-256; a request with another spec gets 409"),
     steps: z.array(
       z.object({
-        kind: z.string(),
+        kind: z.string() as z.ZodType<FormStepKind>,
         title: z.string(),
         state: stepState,
         startedAt: isoTime.optional(),
@@ -276,13 +288,13 @@ export const formProgress: z.ZodType<FormProgress> = z
     ),
     error: z.string().optional(),
   })
-  .meta({ id: "FormProgress" }) as z.ZodType<FormProgress>;
+  .meta({ id: "FormProgress" });
 
 const anything = z.record(z.string(), z.unknown());
 
-export const jobReply: z.ZodType<Job> = z
+export const jobReply = z
   .object({
-    id: z.string(),
+    id: z.string().describe("sorts by creation time"),
     type: z.string(),
     params: anything,
     state: z.enum(["queued", "running", "succeeded", "failed", "cancelled"]),
@@ -298,40 +310,40 @@ export const jobReply: z.ZodType<Job> = z
     ),
     progress: z.number().min(0).max(100),
     detail: z.string().optional(),
-    owner: z.object({ peer: z.string(), term }).optional(),
+    owner: z.object({ peer: z.string(), term }).optional().describe("the last leader that has worked on it"),
     attempts: z.int().describe("leaders that have worked on it"),
     workerCrashes: z.array(z.string()).optional().describe("the reason for each crash of its worker process"),
     createdAt: isoTime,
     startedAt: isoTime.optional(),
     endedAt: isoTime.optional(),
     heartbeatAt: isoTime.optional(),
-    cancelRequested: z.boolean().optional(),
+    cancelRequested: z.boolean().optional().describe("it stops at the next safe point"),
     error: z.string().optional(),
-    result: anything.optional(),
+    result: anything.optional().describe("depends on the type; never a secret"),
     idempotencyKey: z.string().optional(),
   })
   .meta({ id: "Job" });
 
-export const jobPage: z.ZodType<JobPage> = z
+export const jobPage = z
   .object({
     jobs: z.array(jobReply),
     next: z.string().optional().describe("the value of `after` for the next page; absent on the last one"),
   })
   .meta({ id: "JobPage" });
 
-export const jobTypeReply: z.ZodType<JobTypeReply> = z
+export const jobTypeReply = z
   .object({
     types: z.array(
       z.object({
         name: z.string(),
         title: z.string(),
-        lock: z.string().optional(),
+        lock: z.string().optional().describe("only one job with the same lock runs at a time"),
         params: anything.describe("JSON Schema"),
       }),
     ),
   })
   .meta({ id: "JobTypes" });
 
-export const jobLogLine: z.ZodType<JobLogLine> = z
+export const jobLogLine = z
   .object({ seq: z.int(), at: isoTime, level: z.enum(["info", "warn", "error"]), text: z.string() })
   .meta({ id: "JobLogLine" });

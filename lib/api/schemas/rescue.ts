@@ -1,21 +1,28 @@
+/** The types in ../rescue.ts, and the OpenAPI document, are derived from these. */
 import { z } from "zod";
-import type { NospaceReport, PeerEvidence, ReformPlan } from "../../api/rescue";
 
 const silent = z
   .array(z.object({ peer: z.string(), error: z.string() }))
   .describe("peers that do not answer");
 const bytes = z.int().nonnegative();
 
-export const nospaceReply: z.ZodType<NospaceReport> = z
+export const nospaceReply = z
   .object({
     cluster: z.string(),
     raisedBy: z.array(z.string()).describe("members that have raised the alarm NOSPACE"),
-    databases: z.array(z.object({ peer: z.string(), isLeader: z.boolean(), bytes, bytesInUse: bytes })),
+    databases: z.array(
+      z.object({
+        peer: z.string(),
+        isLeader: z.boolean(),
+        bytes,
+        bytesInUse: bytes.describe("after a defragmentation"),
+      }),
+    ),
     silent,
   })
   .meta({ id: "EtcdSpace" });
 
-export const evidenceReply: z.ZodType<PeerEvidence> = z
+export const evidenceReply = z
   .object({
     peer: z.string(),
     etcd: z
@@ -26,12 +33,15 @@ export const evidenceReply: z.ZodType<PeerEvidence> = z
     clusterId: z.string().optional(),
     revision: z.int().optional().describe("newest revision in its data"),
     problem: z.string().optional().describe("why its data cannot be read"),
-    snapshot: z.object({ file: z.string(), sha256: z.string(), bytes, revision: z.int() }).optional(),
+    snapshot: z
+      .object({ file: z.string(), sha256: z.string(), bytes, revision: z.int() })
+      .optional()
+      .describe("the requested one if it is complete here, otherwise the newest complete one"),
     interrupted: z.boolean().optional().describe("an earlier run hasn't started Milvus again"),
   })
   .meta({ id: "EtcdEvidence" });
 
-export const planReply: z.ZodType<ReformPlan> = z
+export const planReply = z
   .object({
     cluster: z.string(),
     peers: z.array(evidenceReply),
