@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { createParser, type EventSourceMessage } from "eventsource-parser";
 import { DaemonError, type OpenAnswer } from "./transport";
 import type { Job, JobLogLine } from "./wire";
 
@@ -63,34 +64,12 @@ export async function* events({ body, close }: OpenAnswer) {
   }
 }
 
-/** One server-sent event. */
-interface ServerEvent {
-  readonly event: string;
-  readonly id?: string;
-  readonly data: string;
-}
-
-/** Reads an event stream (WHATWG HTML, 9.2) without its comments, which only keep the connection open. */
-async function* serverEvents(body: AsyncIterable<Buffer | string>): AsyncGenerator<ServerEvent> {
+async function* serverEvents(body: AsyncIterable<Buffer | string>): AsyncGenerator<EventSourceMessage> {
   const decoder = new TextDecoder();
-  let rest = "";
+  const parsed: EventSourceMessage[] = [];
+  const parser = createParser({ onEvent: (event) => parsed.push(event) });
   for await (const chunk of body) {
-    rest += typeof chunk === "string" ? chunk : decoder.decode(chunk, { stream: true });
-    const blocks = rest.split(/\r?\n\r?\n/);
-    rest = blocks.pop()!;
-    for (const block of blocks) {
-      const event = parse(block);
-      if (event) yield event;
-    }
+    parser.feed(typeof chunk === "string" ? chunk : decoder.decode(chunk, { stream: true }));
+    yield* parsed.splice(0);
   }
-}
-
-function parse(block: string): ServerEvent | undefined {
-  const fields: Record<string, string[]> = {};
-  for (const line of block.split(/\r?\n/)) {
-    const [, name, value] = /^([^:]+):? ?(.*)$/.exec(line) ?? [];
-    if (name !== undefined) (fields[name] ??= []).push(value!);
-  }
-  if (!fields.data) return undefined;
-  return { event: fields.event?.at(-1) ?? "message", id: fields.id?.at(-1), data: fields.data.join("\n") };
 }
