@@ -17,8 +17,8 @@ export interface WaitOptions {
 
 /** The deadline was reached. The message says what was still missing. */
 export class DeadlineError extends Error {
-  constructor(what: string, deadlineMs: number, missing: string, outcome = "not there after") {
-    super(`${what}: ${outcome} ${Math.round(deadlineMs / 1000)} s: ${missing}`);
+  constructor(what: string, deadlineMs: number, missing?: string, outcome = "timed out after") {
+    super(`${what}: ${outcome} ${Math.round(deadlineMs / 1000)} s${missing ? `: ${missing}` : ""}`);
     this.name = "DeadlineError";
   }
 }
@@ -33,7 +33,7 @@ const LAST_CHECK_MS = 1_000;
 export async function until(probe: () => Promise<string | undefined>, o: WaitOptions): Promise<void> {
   let end = performance.now() + o.deadlineMs;
   let mark = o.mark?.();
-  let missing: string | undefined = "no answer";
+  let missing: string | undefined = "no response";
   for (;;) {
     const check = probe().catch((error: unknown) => messageOf(error));
     const leftMs = Math.max(end - performance.now(), LAST_CHECK_MS);
@@ -63,7 +63,7 @@ export async function within<T>(ms: number, what: string, work: Promise<T>, canc
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
       cancel?.();
-      reject(new DeadlineError(what, ms, "no answer"));
+      reject(new DeadlineError(what, ms));
     }, ms);
   });
   try {

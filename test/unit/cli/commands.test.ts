@@ -97,12 +97,12 @@ test.each([
 test("smoke prints a table of its checks", () => {
   const checks = [
     { name: "connect", ok: true, ms: 12 },
-    { name: "load", ok: false, ms: 120000, detail: "load: not there after 120 s: 0 %" },
+    { name: "load", ok: false, ms: 120000, detail: "load: timed out after 120 s: 0 %" },
   ];
   expect(smokeText({ ok: false, checks })).toMatchInlineSnapshot(`
    "CHECK    RESULT  TIME   DETAIL
    connect  ok      12 ms
-   load     FAILED  2 min  load: not there after 120 s: 0 %
+   load     FAILED  2 min  load: timed out after 120 s: 0 %
 
    smoke test FAILED"
   `);

@@ -34,7 +34,7 @@ test("gives up a call at its deadline, and names the call in the error", async (
   await engine(() => undefined);
   const docker = dockerClient(socket, 200);
   await expect(docker.listContainers()).rejects.toThrow(
-    "Docker's answer to GET /containers/json: not there after 0 s",
+    "Docker's answer to GET /containers/json: timed out after 0 s",
   );
   await expect(docker.getContainer("c1").start()).rejects.toThrow(
     "Docker's answer to POST /containers/c1/start",

@@ -62,7 +62,7 @@ describe("a container that never becomes healthy", () => {
 
   test("stops the change at its first peer, and says where to look", async () => {
     await fail().toThrow(
-      /^peer-1: nginx on peer-1: not there after .*: it is unhealthy .*docker logs milvus-nginx/,
+      /^peer-1: nginx on peer-1: timed out after .*: it is unhealthy .*docker logs milvus-nginx/,
     );
     expect(running(peers, "nginx")).toEqual([wanted(bad(), "nginx")[0], ...wanted(from, "nginx").slice(1)]);
     expect(committed(peers)).toMatchObject({ generation: 1, spec: { images: from.images } });
@@ -148,7 +148,7 @@ describe("a rollback of etcd", () => {
     peers.of("peer-2").host.docker.unhealthyImages.clear();
     await expect(
       jobOf(peers, { from, to: bad }, "0mijk2x9a-111111").run(peers.elect("peer-1")),
-    ).rejects.toThrow(/^peer-3: etcd on peer-3: not there after/);
+    ).rejects.toThrow(/^peer-3: etcd on peer-3: timed out after/);
     peers.store.refusing.set(at("peer-3"), "connect ECONNREFUSED");
     peers.of("peer-3").host.docker.onRecreate = () => peers.store.refusing.clear();
     const back = jobOf(peers, { from, to: from, unfinished: bad }, "0mijk2x9b-222222");

@@ -134,5 +134,5 @@ test("waits two minutes for a running daemon that doesn't answer an admission", 
   await clock.pass(115);
   expect(outcome.is).toBe("under way");
   await clock.pass(10);
-  expect(outcome.is).toBe("peer-4: admit: not there after 120 s: no answer");
+  expect(outcome.is).toBe("peer-4: admit: timed out after 120 s");
 });

@@ -7,14 +7,14 @@ test("stops at the deadline if a check hangs, and reports what the last one was 
   const looks = [async () => "2 of 3 members answer", hangs];
   const probe = (): Promise<string> => (looks.shift() ?? hangs)(); // a timer may end a moment early
   await expect(until(probe, { what: "etcd", deadlineMs: 1_200, everyMs: 10 })).rejects.toThrow(
-    "etcd: not there after 1 s: 2 of 3 members answer",
+    "etcd: timed out after 1 s: 2 of 3 members answer",
   );
   expect(performance.now() - begun).toBeLessThan(2_500);
 });
 
 test("reports that there was no answer if the first check hangs", async () => {
   await expect(until(hangs, { what: "Docker", deadlineMs: 100 })).rejects.toThrow(
-    "Docker: not there after 0 s: no answer",
+    "Docker: timed out after 0 s: no response",
   );
 });
 
