@@ -45,8 +45,8 @@ export class DaemonClient {
   /** Repairs etcd itself. */
   readonly rescue: RescueClient;
 
-  constructor(private readonly o: DaemonClientOptions) {
-    this.transport = new Transport(o);
+  constructor(private readonly options: DaemonClientOptions) {
+    this.transport = new Transport(options);
     this.rescue = new RescueClient(this.transport, this.longMs());
   }
 
@@ -218,7 +218,7 @@ export class DaemonClient {
   /** Lines of a job's log after a sequence number, as they come. Returns the job when it has ended. */
   jobLog(id: string, after = 0, signal?: AbortSignal): AsyncGenerator<wire.JobLogLine, wire.Job> {
     const open = (seen: number): Promise<OpenAnswer> => this.openJobLog(id, seen, signal);
-    return followJobLog({ open, signal: signal ?? this.o.signal }, after);
+    return followJobLog({ open, signal: signal ?? this.options.signal }, after);
   }
 
   /** The event stream itself, for callers that continue it through other peers. */
@@ -252,7 +252,7 @@ export class DaemonClient {
   }
 
   private quickMs(): number {
-    return this.o.timeoutMs ?? QUICK_MS;
+    return this.options.timeoutMs ?? QUICK_MS;
   }
 
   private longMs(): number {
@@ -261,12 +261,15 @@ export class DaemonClient {
 
   private async sent<T>(name: string, path: string, content: Call["content"]): Promise<T> {
     const call = { method: "PUT", path: fileOf(name, path), content };
-    return parse<T>(await this.transport.text(call, UPLOAD_MS), `${this.o.servername}: PUT ${call.path}`);
+    return parse<T>(
+      await this.transport.text(call, UPLOAD_MS),
+      `${this.options.servername}: PUT ${call.path}`,
+    );
   }
 
   private async json<T>(method: string, path: string, body?: unknown, ms = this.quickMs()): Promise<T> {
     const text = await this.transport.text({ method, path, body }, ms);
-    return parse<T>(text, `${this.o.servername}: ${method} ${path}`);
+    return parse<T>(text, `${this.options.servername}: ${method} ${path}`);
   }
 }
 

@@ -49,14 +49,14 @@ export async function formCluster(
 ): Promise<void> {
   await everyPeer(peers, (peer) => peer.daemon.form(request), "did not accept the cluster's spec");
   const deadline = performance.now() + o.timeoutSeconds * 1000;
-  const watches = peers.map((peer) => new Watch(peer, o));
+  const trackers = peers.map((peer) => new PeerProgress(peer, o));
   for (;;) {
-    await Promise.all(watches.map((watch) => watch.look()));
-    const failed = watches.flatMap((watch) => watch.failure() ?? []);
-    if (o.signal.aborted) throw interrupted(watches, o);
+    await Promise.all(trackers.map((tracker) => tracker.look()));
+    const failed = trackers.flatMap((tracker) => tracker.failure() ?? []);
+    if (o.signal.aborted) throw interrupted(trackers, o);
     if (failed.length > 0) throw new FormingError(failed);
-    if (watches.every((watch) => watch.done)) return;
-    if (performance.now() > deadline) throw late(watches, o);
+    if (trackers.every((tracker) => tracker.done)) return;
+    if (performance.now() > deadline) throw late(trackers, o);
     await sleep(POLL_MS, undefined, { signal: o.signal }).catch(() => undefined);
   }
 }
@@ -86,7 +86,7 @@ export async function everyPeer<P extends { readonly name: string }, R>(
 }
 
 /** Follows the progress of one peer. */
-class Watch {
+class PeerProgress {
   #progress: FormProgress | undefined;
   #told = "";
   #heardAt = performance.now();
@@ -94,7 +94,7 @@ class Watch {
 
   constructor(
     private readonly peer: FormingPeer,
-    private readonly o: FormingOptions,
+    private readonly options: FormingOptions,
   ) {}
 
   get done(): boolean {
@@ -117,11 +117,11 @@ class Watch {
     const { name } = this.peer;
     if (this.#progress?.state === "failed") {
       const step = this.#progress.steps.find((s) => s.state === "failed");
-      const detail = `${step?.error ?? this.#progress.error ?? "it gave no reason"}. ${this.o.continues}`;
+      const detail = `${step?.error ?? this.#progress.error ?? "it gave no reason"}. ${this.options.continues}`;
       return { summary: `${name} failed to ${step?.title ?? "form the cluster"}`, detail };
     }
     if (this.#silence === undefined || performance.now() - this.#heardAt < SILENCE_MS) return undefined;
-    const detail = `No answer for ${SILENCE_MS / 1000} s: ${this.#silence}. Last heard: ${this.state}. ${this.o.continues}`;
+    const detail = `No answer for ${SILENCE_MS / 1000} s: ${this.#silence}. Last heard: ${this.state}. ${this.options.continues}`;
     return { summary: `${name} was lost while the cluster was being formed`, detail };
   }
 
@@ -139,17 +139,17 @@ class Watch {
   #tell(): void {
     if (this.line === this.#told) return;
     this.#told = this.line;
-    this.o.onProgress?.(this.line);
+    this.options.onProgress?.(this.line);
   }
 }
 
-function late(watches: readonly Watch[], o: FormingOptions): FormingError {
-  const waiting = watches.filter((watch) => !watch.done).map((watch) => watch.line);
+function late(trackers: readonly PeerProgress[], o: FormingOptions): FormingError {
+  const waiting = trackers.filter((tracker) => !tracker.done).map((tracker) => tracker.line);
   const detail = `Still waiting for:\n${waiting.join("\n")}\n${o.continues} ${o.late}`;
   return new FormingError([{ summary: `The cluster was not formed within ${o.timeoutSeconds} s`, detail }]);
 }
 
-function interrupted(watches: readonly Watch[], { continues }: FormingOptions): FormingError {
-  const detail = `The peers continue without Terraform; when it was interrupted:\n${watches.map((w) => w.line).join("\n")}\n${continues}`;
+function interrupted(trackers: readonly PeerProgress[], { continues }: FormingOptions): FormingError {
+  const detail = `The peers continue without Terraform; when it was interrupted:\n${trackers.map((w) => w.line).join("\n")}\n${continues}`;
   return new FormingError([{ summary: "Interrupted while the cluster was being formed", detail }]);
 }

@@ -2,7 +2,7 @@ import * as http from "node:http";
 import type { Duplex } from "node:stream";
 import { messageOf } from "../util/wait";
 import { abortable, type Call, type Credentials, exchange } from "./exchange";
-import { followDaemon, SIGN_MS } from "./lifeline";
+import { followDaemon, SIGN_MS } from "./keepalive";
 import type { ProblemReply } from "./wire";
 
 /** The daemon answered with an error. */
@@ -52,11 +52,11 @@ export interface OpenAnswer {
 
 /** Sends requests to one daemon, each over its own connection. Throws DaemonError and DaemonUnreachableError. */
 export class Transport {
-  constructor(private readonly o: TransportOptions) {}
+  constructor(private readonly options: TransportOptions) {}
 
   /** The whole answer as text, all within the deadline. */
   async text(call: Call, deadlineMs: number): Promise<string> {
-    const limits = new Limits(call, deadlineMs, [this.o.signal]);
+    const limits = new Limits(call, deadlineMs, [this.options.signal]);
     try {
       const answer = await this.begin(call, limits);
       return await textOf(answer.body);
@@ -77,7 +77,7 @@ export class Transport {
 
   /** Resolves when the answer begins, within the deadline. Its body may take any time while the daemon is alive. */
   async open(call: Call, deadlineMs: number, signal?: AbortSignal): Promise<OpenAnswer> {
-    const limits = new Limits(call, deadlineMs, [this.o.signal, signal]);
+    const limits = new Limits(call, deadlineMs, [this.options.signal, signal]);
     try {
       const answer = await this.begin(call, limits);
       limits.hasBegun((reason) => void answer.body.destroy(this.unreachable(reason, limits.signal)));
@@ -89,7 +89,7 @@ export class Transport {
   }
 
   private async begin(call: Call, limits: Limits): Promise<OpenAnswer> {
-    const { o } = this;
+    const { options: o } = this;
     let answer = await this.send(call, limits);
     const elsewhere = o.connectTo && redirection(answer);
     if (elsewhere) {
@@ -105,14 +105,14 @@ export class Transport {
   }
 
   private async send(call: Call, limits: Limits): Promise<http.IncomingMessage> {
-    const raw = await limits.open(this.o.connect, () => this.answers());
-    return exchange(raw, this.o, call, limits.signal);
+    const raw = await limits.open(this.options.connect, () => this.answers());
+    return exchange(raw, this.options, call, limits.signal);
   }
 
   private unreachable(error: unknown, signal: AbortSignal): Error {
     if (error instanceof DaemonError) return error;
     const cause = signal.aborted ? (signal.reason as unknown) : error;
-    return new DaemonUnreachableError(this.o.servername, messageOf(cause), { cause });
+    return new DaemonUnreachableError(this.options.servername, messageOf(cause), { cause });
   }
 }
 

@@ -27,16 +27,17 @@ export class EncryptedTarget implements BackupTarget {
 
   constructor(
     private readonly inner: BackupTarget,
-    private readonly o: EncryptionOptions,
+    private readonly options: EncryptionOptions,
   ) {
     this.name = inner.name;
-    if (o.encrypts) this.encryptedOnly = o.strict ? this : new EncryptedTarget(inner, { ...o, strict: true });
+    if (options.encrypts)
+      this.encryptedOnly = options.strict ? this : new EncryptedTarget(inner, { ...options, strict: true });
   }
 
   async put(path: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<Digest> {
-    if (!this.o.encrypts) return this.inner.put(path, content, signal);
+    if (!this.options.encrypts) return this.inner.put(path, content, signal);
     const passing = measured(content);
-    const encrypter = await encrypterFor(this.o.identity);
+    const encrypter = await encrypterFor(this.options.identity);
     await this.inner.put(path, chunksOf(await encrypter.encrypt(webStream(passing.content))), signal);
     return passing.digest();
   }
@@ -48,7 +49,7 @@ export class EncryptedTarget implements BackupTarget {
       const head = await headOf(chunks);
       if (head.subarray(0, MAGIC.length).equals(MAGIC))
         yield* this.decrypted(what, allOf(head, chunks), signal);
-      else if (this.o.strict) throw new NotEncrypted(what);
+      else if (this.options.strict) throw new NotEncrypted(what);
       else yield* allOf(head, chunks);
     } finally {
       await chunks.return?.(undefined);
@@ -60,7 +61,7 @@ export class EncryptedTarget implements BackupTarget {
     all: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    const { identity } = this.o;
+    const { identity } = this.options;
     if (identity === undefined)
       throw new Error(`${what} is encrypted, but the cluster has no backups.encryption to decrypt it with`);
     const decrypter = await decrypterOf(identity);

@@ -146,12 +146,12 @@ interface MountedOptions {
 
 /** A folder of a share. Refuses to work while the share is not mounted: the files would be on the root disk. */
 export class MountedTarget extends FolderTarget {
-  constructor(private readonly o: MountedOptions) {
-    super(join(o.path, o.prefix));
+  constructor(private readonly options: MountedOptions) {
+    super(join(options.path, options.prefix));
   }
 
   protected override async ready(): Promise<void> {
-    const { path, mounts = () => readFile("/proc/self/mountinfo", "utf8") } = this.o;
+    const { path, mounts = () => readFile("/proc/self/mountinfo", "utf8") } = this.options;
     if (mountOf(path, await mounts()) !== undefined) return;
     throw new Error(
       `nothing is mounted at ${path} or between ${MOUNT_PARENT} and it: mount the share there (mount -a, /etc/fstab). If it is ` +

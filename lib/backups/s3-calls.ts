@@ -4,7 +4,7 @@ import { messageOf } from "../util/wait";
 import { endingWith } from "./s3-client";
 import { Denied } from "./target";
 
-const PATIENCE_MS = 180_000;
+const RETRY_BUDGET_MS = 180_000;
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 10_000;
 
@@ -31,40 +31,40 @@ export interface S3CallsOptions {
   /** For messages; has no secrets. */
   readonly name: string;
   /** How long a request is repeated while the store is busy or doesn't answer. @default 180000 */
-  readonly patienceMs?: number;
+  readonly retryBudgetMs?: number;
 }
 
 /** Sends requests to a store, and repeats them while the store is busy or doesn't answer. */
 export class S3Calls {
-  constructor(private readonly o: S3CallsOptions) {}
+  constructor(private readonly options: S3CallsOptions) {}
 
   async ask<T>(ask: Ask, call: (client: Client) => Promise<T>): Promise<T> {
-    const patience = this.patience(ask.signal);
+    const backoff = this.backoff(ask.signal);
     for (;;) {
       try {
         ask.signal.throwIfAborted();
-        return await endingWith(ask.signal, () => call(this.o.client));
+        return await endingWith(ask.signal, () => call(this.options.client));
       } catch (error) {
-        await this.beforeRetry(ask, error, patience);
+        await this.beforeRetry(ask, error, backoff);
       }
     }
   }
 
-  patience(signal: AbortSignal): Patience {
-    return new Patience(this.o.patienceMs ?? PATIENCE_MS, signal);
+  backoff(signal: AbortSignal): Backoff {
+    return new Backoff(this.options.retryBudgetMs ?? RETRY_BUDGET_MS, signal);
   }
 
   /** Waits for the next attempt. Throws if another one can't help, or if the time is up. */
-  async beforeRetry(ask: Ask, error: unknown, patience: Patience): Promise<void> {
+  async beforeRetry(ask: Ask, error: unknown, backoff: Backoff): Promise<void> {
     ask.signal.throwIfAborted();
     if (isFinal(error)) throw this.explained(ask, error);
-    await patience.after(this.explained(ask, error));
+    await backoff.after(this.explained(ask, error));
   }
 
   private explained({ what, action }: Ask, error: unknown): Error {
     const code = codeOf(error);
     const said = [code, messageOf(error)].filter((part) => part !== undefined && part !== "");
-    const message = `${this.o.name}: ${what}: ${said.join(": ")}`;
+    const message = `${this.options.name}: ${what}: ${said.join(": ")}`;
     return code === "AccessDenied"
       ? new Denied(message, action, { cause: error })
       : new Error(message, { cause: error });
@@ -85,7 +85,7 @@ function isFinal(error: unknown): boolean {
 }
 
 /** Pauses between attempts. Each is about twice as long as the last, with some chance, so that several clients don't retry together. */
-class Patience {
+class Backoff {
   private failures = 0;
   private end: number;
 

@@ -12,11 +12,11 @@ import type { BackupTarget } from "./target";
 import type { Worker } from "./worker/operations";
 
 /** For testing a store while somebody waits: long enough if it is briefly busy, and short if it is down. */
-export const TEST_PATIENCE_MS = 10_000;
+export const TEST_RETRY_BUDGET_MS = 10_000;
 
 export interface TargetOptions {
   /** How long a request to a store is repeated while the store doesn't answer, or is busy. @default 180000 */
-  readonly patienceMs?: number;
+  readonly retryBudgetMs?: number;
 }
 
 /** What a backup reads from and writes to. */
@@ -38,7 +38,7 @@ const REGION = "us-east-1";
 export function backupTarget(
   spec: ClusterSpec,
   secrets: ClusterSecrets,
-  { caPem, patienceMs }: TargetOptions & { readonly caPem: string },
+  { caPem, retryBudgetMs }: TargetOptions & { readonly caPem: string },
 ): BackupTarget {
   const { target, encryption } = spec.backups ?? {};
   const { backupAccessKey: accessKey, backupSecretKey: secretKey, backupIdentity } = secrets.external ?? {};
@@ -49,7 +49,9 @@ export function backupTarget(
     return { client, bucket, folder, name: `${nameOf(target)}, ${folder}` };
   };
   const plain =
-    target?.kind === "directory" ? new MountedTarget(target) : new BucketTarget({ ...store(), patienceMs });
+    target?.kind === "directory"
+      ? new MountedTarget(target)
+      : new BucketTarget({ ...store(), retryBudgetMs });
   return new EncryptedTarget(plain, { encrypts: encryption !== undefined, identity: backupIdentity });
 }
 
@@ -57,14 +59,14 @@ export function backupTarget(
 export function milvusObjects(
   spec: ClusterSpec,
   secrets: ClusterSecrets,
-  { caPem, patienceMs }: TargetOptions & { readonly caPem: string },
+  { caPem, retryBudgetMs }: TargetOptions & { readonly caPem: string },
 ): BucketTarget {
   const { bucket } = spec.storage;
   return new BucketTarget({
     ...milvusStore(spec, secrets, caPem),
     bucket,
     folder: rootPathOf(spec),
-    patienceMs,
+    retryBudgetMs,
   });
 }
 

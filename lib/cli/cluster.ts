@@ -30,8 +30,8 @@ export class Cluster {
   private daemons: readonly Daemon[];
   private sorted = false;
 
-  constructor(readonly o: ClusterOptions) {
-    this.daemons = o.daemons;
+  constructor(readonly options: ClusterOptions) {
+    this.daemons = options.daemons;
   }
 
   /**
@@ -43,8 +43,8 @@ export class Cluster {
       return await this.askInTurn(question);
     } catch (error) {
       if (!(error instanceof DaemonError) || error.status !== 401) throw error;
-      const others = await this.o.otherwise?.();
-      if (!others) throw refused(error, this.o);
+      const others = await this.options.otherwise?.();
+      if (!others) throw refused(error, this.options);
       this.daemons = others;
       return this.askInTurn(question);
     }
@@ -72,7 +72,7 @@ export class Cluster {
         problems.push(error as Error);
       }
     }
-    throw summed(problems, this.o.name);
+    throw summed(problems, this.options.name);
   }
 
   /** Once, finds the peer that accepts a connection first, so that nobody waits for one that is down. */

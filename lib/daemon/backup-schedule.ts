@@ -84,20 +84,20 @@ export class BackupSchedule extends PeriodicTask<BackupScheduleOptions> {
   async tick(): Promise<void> {
     for (const duty of [BACKUPS, DRILLS])
       await this.check(duty).catch((error: unknown) =>
-        this.o.log.warn(`backups cannot be scheduled: ${messageOf(error)}`),
+        this.options.log.warn(`backups cannot be scheduled: ${messageOf(error)}`),
       );
   }
 
   private async check(duty: Duty): Promise<void> {
-    const backups = this.o.backups();
+    const backups = this.options.backups();
     const schedule = backups && duty.schedule(backups);
-    const isSuspended = this.o.isSuspended();
+    const isSuspended = this.options.isSuspended();
     if (schedule === undefined || isSuspended) {
       this.since.delete(duty);
       this.states[duty.what] = isSuspended ? undefined : {};
       return;
     }
-    const nowMs = (this.o.clock ?? Date.now)();
+    const nowMs = (this.options.clock ?? Date.now)();
     const { timeZone } = backups!;
     const key = `${schedule} ${timeZone}`;
     const since = this.since.get(duty);
@@ -107,23 +107,27 @@ export class BackupSchedule extends PeriodicTask<BackupScheduleOptions> {
     this.states[duty.what] = this.stateOf(duty, due, nowMs);
     const [last] = due;
     const isDue = last && last.getTime() !== this.handled.get(duty) && nowMs - last.getTime() <= CATCH_UP_MS;
-    if (isDue && this.o.leads()) await this.submit(duty, last, backups!);
+    if (isDue && this.options.leads()) await this.submit(duty, last, backups!);
   }
 
   private async submit(duty: Duty, due: Date, backups: BackupsSpec): Promise<void> {
     // One waiting job is enough: otherwise several would follow a long one.
     if (this.jobsOf(duty).some(({ state }) => state === "queued")) return;
     const name = `${duty.prefix}${due.toISOString().replace(/[-:]|\.\d+/g, "")}`;
-    if (!this.o.jobs().some((job) => job.idempotencyKey === name)) {
-      await this.o.submit({ type: duty.jobType, params: duty.params(name, backups), idempotencyKey: name });
-      this.o.log.info({ [duty.what]: name }, `a ${duty.what} is due`);
+    if (!this.options.jobs().some((job) => job.idempotencyKey === name)) {
+      await this.options.submit({
+        type: duty.jobType,
+        params: duty.params(name, backups),
+        idempotencyKey: name,
+      });
+      this.options.log.info({ [duty.what]: name }, `a ${duty.what} is due`);
     }
     this.handled.set(duty, due.getTime());
   }
 
   /** Newest first. */
   private jobsOf({ jobType, prefix }: Duty): Job[] {
-    return this.o
+    return this.options
       .jobs()
       .filter(({ type, idempotencyKey }) => type === jobType && idempotencyKey?.startsWith(prefix))
       .sort((a, b) => (a.id < b.id ? 1 : -1));

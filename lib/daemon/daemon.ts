@@ -41,14 +41,14 @@ import { Formation } from "./forming/formation";
 import type { HostAdapters } from "./host";
 import { OwnCertificates } from "./identity/certificates";
 import { hasPlace, KnownPeers, refuseOtherPlace } from "./identity/known-peers";
-import { RemovalWatch } from "./identity/removal-watch";
+import { RemovalDetector } from "./identity/removal-detector";
 import { Renewal } from "./identity/renewal";
 import { SecretsFile, type StoredSecrets } from "./identity/secrets";
 import { TokenInForce } from "./identity/token";
 import { JOB_TYPES } from "./jobs/types";
 import { JoinService } from "./joining/join-service";
 import { scrapeComponent } from "./metrics/components";
-import { RescueDesk } from "./rescue/desk";
+import { RescueService } from "./rescue/service";
 import { Runtime } from "./runtime";
 import { StateStore } from "./state";
 import type { Snapshot } from "./store/records";
@@ -75,7 +75,7 @@ export class Daemon implements PeerActions {
   /** Adopts specs in the order in which they arrive. */
   private readonly adoptions = new Serial();
   private runtime: Runtime | undefined;
-  private removalWatch: RemovalWatch | undefined;
+  private removalDetector: RemovalDetector | undefined;
   private readonly view: View;
   private readonly joining: JoinService;
   private readonly renewal: Renewal;
@@ -87,12 +87,12 @@ export class Daemon implements PeerActions {
   readonly peers: KnownPeers;
 
   private constructor(
-    private readonly o: DaemonOptions,
+    private readonly options: DaemonOptions,
     private readonly state: StateStore,
     private readonly secrets: SecretsFile,
   ) {
-    const { config, redactor, log } = o;
-    const { docker } = o.host;
+    const { config, redactor, log } = options;
+    const { docker } = options.host;
     const onChange = (sentence: string): void => log.info(sentence);
     this.token = new TokenInForce({ config, onChange });
     const tokenSha256 = (): string => this.token.sha256;
@@ -112,14 +112,14 @@ export class Daemon implements PeerActions {
         runtime.campaign();
         return runtime.adapters;
       },
-      backups: o.host.backups,
+      backups: options.host.backups,
       executors: EXECUTORS,
       redactor,
       log,
       onFormed: () => void this.startWork(),
     });
     this.view = new View({
-      ...o,
+      ...options,
       certificates: this.certificates,
       state: () => this.state.current,
       forming: () => this.formation.progress().state,
@@ -135,7 +135,7 @@ export class Daemon implements PeerActions {
       submit: (request) => this.member().jobs.submit(request),
     });
     this.joining = new JoinService({
-      ...o,
+      ...options,
       secrets,
       self: {
         health: async () => this.view.health(),
@@ -174,13 +174,14 @@ export class Daemon implements PeerActions {
   /** If a VM was prepared again as another peer, its data directory may still contain the state of the old one. */
   private async forgetOtherPlace(): Promise<void> {
     const { state, spec = this.state.current.admitted } = this.state.current;
-    if (!["member", "unjoined"].includes(state) || !spec || hasPlace(spec, this.o.config.identity)) return;
-    this.o.log.warn("this VM used to be another peer: it starts from scratch");
+    if (!["member", "unjoined"].includes(state) || !spec || hasPlace(spec, this.options.config.identity))
+      return;
+    this.options.log.warn("this VM used to be another peer: it starts from scratch");
     await this.state.change({ state: "unjoined" });
   }
 
   routes(): Route[] {
-    const { o, certificates, access, view } = this;
+    const { options: o, certificates, access, view } = this;
     const { config, host } = o;
     const cluster = (): Runtime | undefined => this.runtime;
     return [
@@ -214,7 +215,7 @@ export class Daemon implements PeerActions {
         admit: (request) => this.admit(request),
         records: () => ({ signedSince: this.state.signedSince }),
       }),
-      ...rescueRoutes(new RescueDesk({ ...o, cluster })),
+      ...rescueRoutes(new RescueService({ ...o, cluster })),
     ];
   }
 
@@ -238,7 +239,7 @@ export class Daemon implements PeerActions {
   /** Gets ready to join. Then the leader gives this peer its tasks, and it becomes a member with the spec that names it. */
   admit(request: FormRequest): Promise<void> {
     return this.changes.run(async () => {
-      const { identity } = this.o.config;
+      const { identity } = this.options.config;
       const { state } = this.state.current;
       if (state === "member") return;
       if (state === "forming")
@@ -246,8 +247,8 @@ export class Daemon implements PeerActions {
       refuseOtherPlace(request.spec, identity);
       const { spec, secrets: cluster, ...others } = request;
       const stored: StoredSecrets = { of: secretsId(spec), cluster, ...others };
-      this.o.redactor.learnCluster(cluster, stored.registryAuth?.password);
-      this.o.redactor.learn(stored.alertWebhookUrl, stored.caKeyPem);
+      this.options.redactor.learnCluster(cluster, stored.registryAuth?.password);
+      this.options.redactor.learn(stored.alertWebhookUrl, stored.caKeyPem);
       await this.state.change({ state: "unjoined", admitted: spec });
       await this.secrets.save(stored);
       await this.leave();
@@ -264,14 +265,14 @@ export class Daemon implements PeerActions {
   /** Restores a member that has lost files, even if only its identity and certificates are left. */
   repair({ spec, generation, drift, secrets: cluster, ...others }: RepairRequest): Promise<RepairReply> {
     return this.changes.run(async () => {
-      refuseOtherPlace(spec, this.o.config.identity);
+      refuseOtherPlace(spec, this.options.config.identity);
       const { state } = this.state.current;
       if (state === "forming" || state === "removed")
         throw new Conflict(`this peer is ${state}: only a member can be repaired`);
       if (this.runtime?.stopped)
         throw new Conflict("the cluster is stopped: start it first (milvus-onprem start)");
-      this.o.redactor.learnCluster(cluster, others.registryAuth?.password);
-      this.o.redactor.learn(others.alertWebhookUrl);
+      this.options.redactor.learnCluster(cluster, others.registryAuth?.password);
+      this.options.redactor.learn(others.alertWebhookUrl);
       await this.secrets.restore({ of: secretsId(spec), cluster, ...others });
       const forgotten = { state: "member", spec, specDigest: specDigest(spec), generation } as const;
       // Also write a known state again, because its file may be missing.
@@ -289,7 +290,7 @@ export class Daemon implements PeerActions {
   }
 
   async teardown(request: TeardownRequest): Promise<void> {
-    const { docker, files, firewall } = this.o.host;
+    const { docker, files, firewall } = this.options.host;
     const { formation, state, secrets } = this;
     // Not in the queue of changes, because the bootstrap may be waiting there for this peer to form the cluster.
     await this.joining.close();
@@ -299,7 +300,7 @@ export class Daemon implements PeerActions {
         { formation, state, secrets, compose, files, firewall, leave: () => this.leave() },
         request,
       );
-      this.o.log.info({ deleteData: request.deleteData }, "torn down");
+      this.options.log.info({ deleteData: request.deleteData }, "torn down");
     });
   }
 
@@ -311,7 +312,7 @@ export class Daemon implements PeerActions {
 
   private join(spec: ClusterSpec): Runtime {
     if (this.runtime) return this.runtime;
-    const { o, secrets, token, certificates, state: memory } = this;
+    const { options: o, secrets, token, certificates, state: memory } = this;
     const leave = (): void => this.dismissed();
     this.runtime = new Runtime({ ...o, secrets, token, certificates, memory, leave }, spec);
     this.runtime.records.onChange((snapshot) => void this.adoptions.run(() => this.adopt(snapshot)));
@@ -321,7 +322,7 @@ export class Daemon implements PeerActions {
   /** Leaves the cluster for good. First, the request that asked for it gets its answer, because leaving closes its connection. */
   private dismissed(): void {
     const work = async (): Promise<void> => {
-      const { docker, files, firewall } = this.o.host;
+      const { docker, files, firewall } = this.options.host;
       const { state, admitted } = this.state.current;
       // If the VM dies now, its daemon continues here after the next start.
       if (state === "member") await this.state.change({ state: "removed" });
@@ -332,9 +333,9 @@ export class Daemon implements PeerActions {
       await this.secrets.remove();
       if (admitted) await this.state.change({ state: "unjoined" });
       else await this.secrets.forgetCaKey();
-      this.o.log.info("this peer no longer belongs to the cluster; its data is kept");
+      this.options.log.info("this peer no longer belongs to the cluster; its data is kept");
     };
-    const onError = (error: unknown): void => this.o.log.error(`leaving: ${messageOf(error)}`);
+    const onError = (error: unknown): void => this.options.log.error(`leaving: ${messageOf(error)}`);
     setImmediate(() => void this.changes.run(work).catch(onError));
   }
 
@@ -343,29 +344,32 @@ export class Daemon implements PeerActions {
     const { state, specDigest } = this.state.current;
     if (state === "forming" || !found || found.value.digest === specDigest) return;
     const { spec, digest, generation } = found.value;
-    if (!hasPlace(spec, this.o.config.identity)) return;
+    if (!hasPlace(spec, this.options.config.identity)) return;
     try {
       await this.state.change({ state: "member", spec, specDigest: digest, generation });
       await this.secrets.settle(spec);
       await this.runtime?.adopt(spec);
-      this.o.log.info({ generation }, `generation ${generation} of the cluster's spec is the current one`);
+      this.options.log.info(
+        { generation },
+        `generation ${generation} of the cluster's spec is the current one`,
+      );
       if (state === "member") return;
       this.runtime?.campaign();
       await this.startWork();
     } catch (error) {
-      this.o.log.error(`can't use generation ${generation} of the cluster's spec: ${messageOf(error)}`);
+      this.options.log.error(`can't use generation ${generation} of the cluster's spec: ${messageOf(error)}`);
     }
   }
 
   private async leave(stays = false): Promise<void> {
-    await this.removalWatch?.stop();
-    this.removalWatch = undefined;
+    await this.removalDetector?.stop();
+    this.removalDetector = undefined;
     await this.runtime?.close(stays);
     this.runtime = undefined;
   }
 
   private async scrape(component: string, signal: AbortSignal): Promise<Readable> {
-    const { identity, tls } = this.o.config;
+    const { identity, tls } = this.options.config;
     const { spec } = this.view.formed();
     const stored = await this.secrets.load();
     const secrets = [stored, stored?.next].flatMap((set) => set?.cluster ?? []);
@@ -389,8 +393,8 @@ export class Daemon implements PeerActions {
   }
 
   private watchForRemoval(): void {
-    const { identity, tls } = this.o.config;
-    this.removalWatch ??= new RemovalWatch({
+    const { identity, tls } = this.options.config;
+    this.removalDetector ??= new RemovalDetector({
       identity,
       own: () => {
         const { spec, generation, admitted } = this.state.current;
@@ -400,13 +404,13 @@ export class Daemon implements PeerActions {
       // Not from a cache, which may be behind: a join is recorded just before its peer is admitted.
       ask: (peer) => peerClient(peer, identity.daemonPort, tls, ASK_MS).spec({ linearizable: true }),
       onRemoved: (generation) => {
-        this.o.log.warn(
+        this.options.log.warn(
           { generation },
           `generation ${generation} of the cluster's spec does not include this peer`,
         );
         this.dismissed();
       },
     });
-    this.removalWatch.start();
+    this.removalDetector.start();
   }
 }

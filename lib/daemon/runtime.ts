@@ -25,7 +25,7 @@ import type { DaemonConfig } from "./config";
 import { MinioDrives } from "./disks/minio-drives";
 import { Election } from "./election/election";
 import { NewestLeads } from "./election/newest-leads";
-import { FirewallWatch } from "./firewall/firewall-watch";
+import { FirewallReconciler } from "./firewall/reconciler";
 import type { Adapters } from "./forming/step";
 import type { HostAdapters } from "./host";
 import { keySha256 } from "./identity/known-peers";
@@ -87,7 +87,7 @@ export class Runtime {
   private readonly duties: readonly PeriodicTask[];
   /** Stops listening for renewed certificates. */
   private readonly unfollow: () => void;
-  private readonly firewallWatch: FirewallWatch;
+  private readonly firewallReconciler: FirewallReconciler;
   private readonly backupSchedule: BackupSchedule;
   /** Both exist once this peer is a member. */
   private supervision: Supervision | undefined;
@@ -95,14 +95,14 @@ export class Runtime {
   private engine: JobEngine | undefined;
 
   constructor(
-    private readonly o: RuntimeOptions,
+    private readonly options: RuntimeOptions,
     private spec: ClusterSpec,
   ) {
-    const { config, host, certificates, token, log } = o;
+    const { config, host, certificates, token, log } = options;
     const { identity, tls } = config;
     this.self = identity.name;
     this.keys = keys(identity.clusterId);
-    this.events = new Events(this.self, o.redactor, log);
+    this.events = new Events(this.self, options.redactor, log);
     this.heartbeats = new Heartbeats(identity.daemonPort, tls, monotonicMs);
     this.crashMarkers = new CrashMarkers(config.runDir, log);
     this.etcd = new EtcdAdapter({ members: etcdMembers(spec, this.self), tls });
@@ -139,9 +139,9 @@ export class Runtime {
       stopped: () => this.stopped !== undefined,
       log,
     });
-    this.firewallWatch = this.newFirewallWatch();
-    this.watches = [this.signedSince, this.newRevokedCertificates(), this.firewallWatch];
-    this.records.onChange(() => this.firewallWatch.wake());
+    this.firewallReconciler = this.newFirewallReconciler();
+    this.watches = [this.signedSince, this.newRevokedCertificates(), this.firewallReconciler];
+    this.records.onChange(() => this.firewallReconciler.wake());
     this.backupSchedule = this.newBackupSchedule();
     this.duties = this.newDuties();
     this.records.start();
@@ -157,12 +157,12 @@ export class Runtime {
     this.records.trouble ? undefined : this.records.cached;
 
   private readonly daemonOf = (peer: PeerAddress): DaemonClient => {
-    const { identity, tls } = this.o.config;
+    const { identity, tls } = this.options.config;
     return peerClient(peer, identity.daemonPort, tls, ASK_MS);
   };
 
   private newSignedSince(): SignedSince {
-    const { secrets, memory, log } = this.o;
+    const { secrets, memory, log } = this.options;
     return new SignedSince({
       self: this.self,
       spec: () => this.spec,
@@ -176,13 +176,13 @@ export class Runtime {
   }
 
   private newRevokedCertificates(): RevokedCertificates {
-    const { config, certificates, log } = this.o;
+    const { config, certificates, log } = this.options;
     const { keys, store, records, leads } = this;
     const instance = (): string | undefined => this.instance;
     return new RevokedCertificates({ config, instance, certificates, keys, store, records, leads, log });
   }
 
-  private newFirewallWatch(): FirewallWatch {
+  private newFirewallReconciler(): FirewallReconciler {
     const specs = (): ClusterSpec[] => {
       const { spec, change } = this.records.cached ?? {};
       const recorded = [spec, change].flatMap((record) => record?.value.spec ?? []);
@@ -190,7 +190,13 @@ export class Runtime {
       return this.engine ? [this.spec, ...recorded] : [...recorded, this.spec];
     };
     const { events, isPaused } = this;
-    return new FirewallWatch({ firewall: this.o.host.firewall, specs, isPaused, events, log: this.o.log });
+    return new FirewallReconciler({
+      firewall: this.options.host.firewall,
+      specs,
+      isPaused,
+      events,
+      log: this.options.log,
+    });
   }
 
   /** Distinguishes this VM from earlier ones that had the same name and address; see PeerSpec. */
@@ -206,14 +212,14 @@ export class Runtime {
       jobs: () => [...(records.cached?.jobs.values() ?? [])].map(({ value }) => value),
       submit: (request) => this.jobs.submit(request),
       leads,
-      log: this.o.log,
+      log: this.options.log,
     });
   }
 
   /** Watches that keep the control plane in order, together with the other peers. */
   private newDuties(): readonly PeriodicTask[] {
     const { self, keys, records, known, leads, daemonOf } = this;
-    const { token, log } = this.o;
+    const { token, log } = this.options;
     const peers = (): readonly PeerAddress[] => this.spec.peers;
     return [
       this.backupSchedule,
@@ -247,9 +253,9 @@ export class Runtime {
   async startWork(): Promise<void> {
     this.engine ??= this.newEngine();
     this.engine.start();
-    this.firewallWatch.wake();
+    this.firewallReconciler.wake();
     for (const duty of this.duties) duty.start();
-    const stored = await this.o.secrets.load().catch(() => undefined);
+    const stored = await this.options.secrets.load().catch(() => undefined);
     if (this.closing.signal.aborted) return;
     if (stored) this.drives.start(stored);
     if (!this.supervision) await this.startSupervision(stored?.alertWebhookUrl);
@@ -259,7 +265,7 @@ export class Runtime {
   async adopt(spec: ClusterSpec): Promise<void> {
     const before = this.spec;
     this.spec = spec;
-    this.firewallWatch.wake();
+    this.firewallReconciler.wake();
     if (canonicalJson(connectionsOf(before)) === canonicalJson(connectionsOf(spec))) return;
     this.etcd.setMembers(etcdMembers(spec, this.self));
     await this.refreshDrives();
@@ -267,7 +273,7 @@ export class Runtime {
 
   private newEngine(): JobEngine {
     const { self, keys, records, adapters, tasks } = this;
-    const { config, secrets, redactor, log } = this.o;
+    const { config, secrets, redactor, log } = this.options;
     return new JobEngine({
       peer: self,
       keys,
@@ -298,7 +304,7 @@ export class Runtime {
 
   private async startSupervision(url: string | undefined): Promise<void> {
     const { keys, store, records, holds, events, heartbeats, leads } = this;
-    const { redactor, log } = this.o;
+    const { redactor, log } = this.options;
     const alerts = (this.alerts = new Alerts({
       cluster: this.spec.name,
       log,
@@ -308,7 +314,7 @@ export class Runtime {
       // Without this peer's certificate, and with public CAs, because the receiver is outside the cluster.
       webhook: url ? new Webhook({ url, http: new HttpClient(), log }) : undefined,
     }));
-    this.supervision = new Supervision(this.o, {
+    this.supervision = new Supervision(this.options, {
       ...{ keys, store, records, holds, events, heartbeats, leads, alerts },
       spec: () => this.spec,
       schedules: this.backupSchedule.states,
@@ -338,27 +344,30 @@ export class Runtime {
   }
 
   private async refreshDrives(): Promise<void> {
-    const stored = await this.o.secrets.load();
+    const stored = await this.options.secrets.load();
     if (stored) await this.drives.restart(stored);
   }
 
   /** Stores secrets that a change will activate. MinIO's root may have the new password at any moment from then on. */
   async stage(given: StagedSecrets): Promise<void> {
-    this.o.redactor.learnCluster(given.cluster);
-    await this.o.secrets.stage(given);
+    this.options.redactor.learnCluster(given.cluster);
+    await this.options.secrets.stage(given);
     await this.refreshDrives();
   }
 
   /** Where this cluster's backups are stored. */
   async backups(): Promise<BackupTarget> {
-    return this.adapters.backups.target(this.spec, (await this.o.secrets.of(this.spec)).cluster);
+    return this.adapters.backups.target(this.spec, (await this.options.secrets.of(this.spec)).cluster);
   }
 
   /** Milvus, through this peer's load balancer. */
   async milvus(): Promise<MilvusEndpoint> {
     const { spec } = this;
-    const address = clientAddress(spec, this.o.config.identity.address, spec.ports.lb);
-    const root = { username: "root", password: (await this.o.secrets.of(spec)).cluster.milvusRootPassword };
+    const address = clientAddress(spec, this.options.config.identity.address, spec.ports.lb);
+    const root = {
+      username: "root",
+      password: (await this.options.secrets.of(spec)).cluster.milvusRootPassword,
+    };
     return {
       version: spec.version,
       open: ({ username, password } = root) => openMilvus(address, password, { username }),
@@ -387,7 +396,7 @@ export class Runtime {
   /** The context for tasks of this peer. */
   taskContext(signal: AbortSignal): TaskContext {
     const { spec, adapters, holds } = this;
-    const { config, secrets, token, certificates, leave } = this.o;
+    const { config, secrets, token, certificates, leave } = this.options;
     return {
       config,
       spec,
@@ -432,7 +441,7 @@ export class Runtime {
 
   /** Records in etcd which daemon runs here, as soon as etcd accepts it. */
   async announce(): Promise<void> {
-    const { identity, tls } = this.o.config;
+    const { identity, tls } = this.options.config;
     const own = {
       name: identity.name,
       address: identity.address,

@@ -65,18 +65,22 @@ export class View implements ClusterActions {
   /** What the cached status is based on. */
   private reported: unknown;
 
-  constructor(private readonly o: ViewOptions) {}
+  constructor(private readonly options: ViewOptions) {}
 
   readonly leadership: Leadership = {
-    leads: () => this.o.runtime()?.leads() ?? false,
+    leads: () => this.options.runtime()?.leads() ?? false,
     address: async () => {
-      const leader = this.addressed(this.o.runtime()?.leader());
-      return leader && hostPort(leader.address, this.o.state().spec!.ports.daemon);
+      const leader = this.addressed(this.options.runtime()?.leader());
+      return leader && hostPort(leader.address, this.options.state().spec!.ports.daemon);
     },
   };
 
   health(): HealthReply {
-    return ownHealth(this.o.state().state, this.o.forming(), this.o.runtime()?.records.trouble);
+    return ownHealth(
+      this.options.state().state,
+      this.options.forming(),
+      this.options.runtime()?.records.trouble,
+    );
   }
 
   version(): VersionReply {
@@ -84,13 +88,13 @@ export class View implements ClusterActions {
   }
 
   ca(): CaReply {
-    return { certPem: this.o.config.tls.ca };
+    return { certPem: this.options.config.tls.ca };
   }
 
   status(localOnly: boolean): Promise<StatusReply> {
     // A cached status must not contradict what this peer knows without asking.
-    const snapshot = this.o.runtime()?.snapshot;
-    const now = [this.o.state(), this.stopped, snapshot && supervisedState(snapshot)];
+    const snapshot = this.options.runtime()?.snapshot;
+    const now = [this.options.state(), this.stopped, snapshot && supervisedState(snapshot)];
     if (!isDeepStrictEqual(this.reported, now)) {
       this.own.forget();
       this.whole.forget();
@@ -104,7 +108,7 @@ export class View implements ClusterActions {
       const { leader, revision } = await this.member().records.read();
       return { value: { leader: this.addressed(leader) }, revision };
     }
-    const runtime = this.o.runtime();
+    const runtime = this.options.runtime();
     const leader = this.addressed(runtime?.leader());
     return { value: { leader }, revision: runtime?.records.cached?.revision };
   }
@@ -122,7 +126,7 @@ export class View implements ClusterActions {
       const unfinished = change && { job: change.job, spec: change.spec };
       return { value: { generation, digest, spec, unfinished }, revision: found.revision };
     }
-    const { spec, generation, specDigest } = this.o.state();
+    const { spec, generation, specDigest } = this.options.state();
     if (!spec || !generation || !specDigest)
       throw new Conflict("the cluster is not formed yet: see GET /form");
     return { value: { spec, generation, digest: specDigest } };
@@ -131,8 +135,8 @@ export class View implements ClusterActions {
   async drift(localOnly: boolean): Promise<DriftReply> {
     const { adapters, certificates, secrets } = this.member().taskContext(new AbortController().signal);
     const { spec, generation } = this.formed();
-    const { identity, tls } = this.o.config;
-    const stopped = this.o.runtime()?.stopped !== undefined;
+    const { identity, tls } = this.options.config;
+    const stopped = this.options.runtime()?.stopped !== undefined;
     const view: DriftView = {
       identity,
       spec,
@@ -150,14 +154,18 @@ export class View implements ClusterActions {
   async loaded(): Promise<LoadedReply> {
     const { adapters, secrets } = this.member().taskContext(new AbortController().signal);
     const { spec } = this.formed();
-    const address = clientAddress(spec, peerOf(spec, this.o.config.identity.name).address, spec.ports.lb);
+    const address = clientAddress(
+      spec,
+      peerOf(spec, this.options.config.identity.name).address,
+      spec.ports.lb,
+    );
     const { milvusRootPassword } = (await secrets(spec)).cluster;
     const asked = loadedAt(adapters.milvus, address, milvusRootPassword);
     return { collections: await within(LOADED_MS, "Milvus", asked) };
   }
 
   async logs({ component, peer, ...o }: LogsRequest): Promise<Readable> {
-    const { config, host, redactor } = this.o;
+    const { config, host, redactor } = this.options;
     if (peer === undefined || peer === config.identity.name) {
       return redactor.stream(await host.docker.compose.logs(component, o));
     }
@@ -165,7 +173,7 @@ export class View implements ClusterActions {
   }
 
   async host(peer: string | undefined): Promise<HostReply> {
-    const { config, host, redactor } = this.o;
+    const { config, host, redactor } = this.options;
     if (peer !== undefined && peer !== config.identity.name) return this.daemonOf(peer).host();
     return redactor.json(await hostFacts(host.docker));
   }
@@ -177,17 +185,17 @@ export class View implements ClusterActions {
   }
 
   private daemonOf(peer: string): DaemonClient {
-    const { spec } = this.o.state();
+    const { spec } = this.options.state();
     const found = spec?.peers.find((p) => p.name === peer);
     if (!spec || !found) throw new NotFound(`there is no peer "${peer}" in this cluster`);
-    return peerClient(found, spec.ports.daemon, this.o.config.tls, FORWARD_MS);
+    return peerClient(found, spec.ports.daemon, this.options.config.tls, FORWARD_MS);
   }
 
   private look(localOnly: boolean): Promise<StatusReply> {
-    const { config, certificates, waitingFor } = this.o;
+    const { config, certificates, waitingFor } = this.options;
     const { identity, tls } = config;
-    const state = this.o.state();
-    const runtime = this.o.runtime();
+    const state = this.options.state();
+    const runtime = this.options.runtime();
     const { stopped } = this;
     const view: ClusterView = {
       identity,
@@ -205,7 +213,7 @@ export class View implements ClusterActions {
           drives: runtime?.drives.own,
           snapshot: runtime?.snapshot,
           memory: hostMemory(),
-          alerts: runtime?.snapshot?.firing.map((firing) => this.o.redactor.json(openAlert(firing))),
+          alerts: runtime?.snapshot?.firing.map((firing) => this.options.redactor.json(openAlert(firing))),
           firewallError: runtime?.adapters.firewall.problem,
           stopped,
         }),
@@ -218,23 +226,23 @@ export class View implements ClusterActions {
   }
 
   private get stopped(): boolean {
-    return this.o.runtime()?.stopped?.done ?? false;
+    return this.options.runtime()?.stopped?.done ?? false;
   }
 
   private addressed(found: Snapshot["leader"]): LeaderReply["leader"] {
-    const peer = this.o.state().spec?.peers.find((p) => p.name === found?.peer);
+    const peer = this.options.state().spec?.peers.find((p) => p.name === found?.peer);
     return found && peer && { ...found, address: peer.address };
   }
 
   /** The spec that this peer uses, once the cluster is formed. */
   formed(): { spec: ClusterSpec; generation: number } {
-    const { spec, generation } = this.o.state();
+    const { spec, generation } = this.options.state();
     if (!spec || generation === undefined) throw new Conflict("the cluster is not formed yet: see GET /form");
     return { spec, generation };
   }
 
   private member(): Runtime {
-    const runtime = this.o.runtime();
+    const runtime = this.options.runtime();
     if (!runtime) throw new Conflict("this peer doesn't belong to a cluster yet");
     return runtime;
   }

@@ -15,7 +15,7 @@ const CHECK_MS = 5_000;
 const RESTARTING = ["ECONNREFUSED", "ECONNRESET", "ENOENT", "EPIPE"];
 
 /** Calls that take longer, by method and path. */
-const PATIENCE: readonly (readonly [RegExp, number])[] = [
+const TIMEOUTS: readonly (readonly [RegExp, number])[] = [
   // Longer than the longest stop grace period that is rendered.
   [/^POST \/containers\/[^/]+\/(stop|restart)/, 240_000],
   // Some hundred gigabytes are deleted, or counted.
@@ -31,7 +31,7 @@ export function dockerClient(socketPath = SOCKET, answerMs = ANSWER_MS): Dockero
   const dial = modem.dial.bind(modem);
   modem.dial = (options, callback) => {
     const call = `${options.method} ${options.path}`;
-    const ms = PATIENCE.find(([pattern]) => pattern.test(call))?.[1] ?? answerMs;
+    const ms = TIMEOUTS.find(([pattern]) => pattern.test(call))?.[1] ?? answerMs;
     answered(dial, options, ms).then(
       (result) => callback?.(null, result),
       (error: Error) => callback?.(error, null),

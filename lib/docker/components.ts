@@ -44,7 +44,7 @@ export class DockerComponents implements Components {
     await (await this.container(service)).restart(grace(graceSeconds));
   }
 
-  async kill(service: string): Promise<void> {
+  async forceRestart(service: string): Promise<void> {
     await (await this.container(service)).restart({ t: 0 });
   }
 

@@ -66,7 +66,7 @@ export class FakeDocker implements Docker {
     list: async () => [],
     cpuNs: async () => undefined,
     events: ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", () => resolve())),
-    kill: async (service) => void this.events.push(`kill ${service}`),
+    forceRestart: async (service) => void this.events.push(`kill ${service}`),
     start: async (service) => void this.events.push(`start ${service}`),
     signal: async (service, signal) => void this.events.push(`${signal} ${service}`),
     remove: async (service, seconds) => {
@@ -231,7 +231,7 @@ export class FakeComponents implements Components {
     return undefined;
   }
 
-  async kill(service: string): Promise<void> {
+  async forceRestart(service: string): Promise<void> {
     this.asked.push(`kill ${service}`);
   }
 

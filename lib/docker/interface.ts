@@ -62,7 +62,7 @@ export interface Components {
   /** Stops it, and starts it again. */
   restart(service: string, graceSeconds?: number): Promise<void>;
   /** Ends it by SIGKILL, and starts it again. */
-  kill(service: string): Promise<void>;
+  forceRestart(service: string): Promise<void>;
   start(service: string): Promise<void>;
   /** SIGKILL after so many seconds. @default - its own grace period */
   stop(service: string, graceSeconds?: number): Promise<void>;

@@ -40,8 +40,8 @@ export class EtcdAdapter implements Store, EtcdMembership {
   private clients: ReadonlyMap<string, EtcdClient>;
   private readonly failover: Failover<EtcdClient>;
 
-  constructor(private readonly o: EtcdOptions) {
-    this.known = o.members;
+  constructor(private readonly options: EtcdOptions) {
+    this.known = options.members;
     this.clients = this.connect();
     // Every call may be made twice, so any other error is a reason to ask the next member.
     this.failover = new Failover(
@@ -66,7 +66,7 @@ export class EtcdAdapter implements Store, EtcdMembership {
   }
 
   private connect(before?: ReadonlyMap<string, EtcdClient>): ReadonlyMap<string, EtcdClient> {
-    const { tls } = this.o;
+    const { tls } = this.options;
     return new Map(
       this.known.map((m) => [m.url, before?.get(m.url) ?? new EtcdClient(m, tls, this.timeoutMs)]),
     );
@@ -238,7 +238,7 @@ export class EtcdAdapter implements Store, EtcdMembership {
   }
 
   private get timeoutMs(): number {
-    return this.o.callTimeoutMs ?? 1_500;
+    return this.options.callTimeoutMs ?? 1_500;
   }
 }
 

@@ -33,15 +33,17 @@ export class EtcdAdmin {
   private readonly clients: ReadonlyMap<string, EtcdClient>;
   private readonly any: Failover<EtcdClient>;
 
-  constructor(private readonly o: EtcdAdminOptions) {
-    this.clients = new Map(o.members.map((member) => [member.name, new EtcdClient(member, o, WORK_MS)]));
+  constructor(private readonly options: EtcdAdminOptions) {
+    this.clients = new Map(
+      options.members.map((member) => [member.name, new EtcdClient(member, options, WORK_MS)]),
+    );
     this.any = new Failover([...this.clients.values()], () => true);
   }
 
   /** The member's own view; needs no quorum. */
   async member(name: string): Promise<MemberFacts> {
     const asked = this.client(name).maintenance.status();
-    const status = await within(this.o.lookMs ?? LOOK_MS, `etcd on ${name}`, asked);
+    const status = await within(this.options.lookMs ?? LOOK_MS, `etcd on ${name}`, asked);
     const { member_id: memberId, cluster_id: clusterId, revision } = status.header;
     return {
       memberId,

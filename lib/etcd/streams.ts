@@ -8,7 +8,7 @@ import {
   type IWatchRequest,
   type IWatchResponse,
 } from "etcd3";
-import { Lifeline } from "../api/lifeline";
+import { Keepalive } from "../api/keepalive";
 import { messageOf, within } from "../util/wait";
 import type { EtcdClient } from "./client";
 import type { KeyedValue, Watch, WatchHandlers } from "./interface";
@@ -42,7 +42,7 @@ class EtcdWatch implements Watch {
   private state: "opening" | "open" | "over" = "opening";
   private confirm!: () => void;
   private refuse!: (error: Error) => void;
-  private readonly lifeline: Lifeline;
+  private readonly keepalive: Keepalive;
 
   constructor(
     private readonly stream: IDuplexStream<IWatchRequest, IWatchResponse>,
@@ -52,7 +52,7 @@ class EtcdWatch implements Watch {
       this.confirm = resolve;
       this.refuse = reject;
     });
-    this.lifeline = new Lifeline({
+    this.keepalive = new Keepalive({
       ...SIGNS_OF_LIFE,
       ask: () => void stream.write({ progress_request: {} }),
       onLost: () => this.end(new Error("the member no longer answers")),
@@ -64,13 +64,13 @@ class EtcdWatch implements Watch {
 
   close(): void {
     this.state = "over";
-    this.lifeline.stop();
+    this.keepalive.stop();
     this.stream.cancel();
   }
 
   private receive(reply: IWatchResponse): void {
     if (this.state === "over") return;
-    this.lifeline.heard();
+    this.keepalive.heard();
     if (reply.canceled) return this.cancelled(reply);
     if (reply.created) {
       this.state = "open";

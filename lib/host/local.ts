@@ -23,16 +23,16 @@ const HOST_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 export class LocalHost extends Machine {
   readonly target: string;
 
-  constructor(private readonly o: LocalOptions = {}) {
+  constructor(private readonly options: LocalOptions = {}) {
     super();
-    this.target = o.name ?? "this VM";
+    this.target = options.name ?? "this VM";
   }
 
   async run(script: string, o: RunOptions = {}): Promise<RunResult> {
     const what = nameOf(script, o);
     const deadlineMs = o.deadlineMs ?? DEFAULT_DEADLINE_MS;
     const shell = ["env", "LC_ALL=C", `PATH=${HOST_PATH}`, "sh", "-c", script];
-    const [program = "", ...args] = [...(this.o.enter ?? ENTER_HOST), ...shell];
+    const [program = "", ...args] = [...(this.options.enter ?? ENTER_HOST), ...shell];
     try {
       return await ended(spawn(program, args, { stdio: "pipe" }), o, deadlineMs);
     } catch (error) {
@@ -44,7 +44,7 @@ export class LocalHost extends Machine {
 
   /** Text of a user's file on the host. */
   async readFile(path: string): Promise<string> {
-    const absolute = posix.resolve(this.o.cwd ?? "/", path);
+    const absolute = posix.resolve(this.options.cwd ?? "/", path);
     const fix = "Give a file on this VM that root can read";
     const { stdout } = await this.check(`base64 -- ${quote(absolute)}`, { what: `read ${absolute}`, fix });
     return decodeText(Buffer.from(stdout, "base64"), absolute);

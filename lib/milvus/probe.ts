@@ -69,12 +69,12 @@ export class Probe {
   private ready: string | undefined;
   private failures = 0;
 
-  constructor(private readonly o: ProbeOptions) {}
+  constructor(private readonly options: ProbeOptions) {}
 
   async run(): Promise<ProbeResult> {
-    const logins = await this.o.logins();
+    const logins = await this.options.logins();
     const session = (this.session ??= this.connect(logins[this.failures % logins.length]!));
-    const collection = this.o.collection();
+    const collection = this.options.collection();
     const unclear = this.ready === collection.name ? undefined : await this.repair(session, collection);
     return unclear === undefined ? this.probe(session, collection) : { unclear };
   }
@@ -126,11 +126,11 @@ export class Probe {
   }
 
   private inTime<T>(work: Promise<T>): Promise<T> {
-    return within(this.o.operationMs ?? OPERATION_MS, "Milvus", work);
+    return within(this.options.operationMs ?? OPERATION_MS, "Milvus", work);
   }
 
   private connect({ address, password }: Login): Promise<MilvusSession> {
-    const { milvus, operationMs = OPERATION_MS } = this.o;
+    const { milvus, operationMs = OPERATION_MS } = this.options;
     return milvus.session(address, password, { database: PROBE_DATABASE, callMs: operationMs });
   }
 }

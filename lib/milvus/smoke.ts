@@ -61,10 +61,10 @@ class SmokeTest {
   private readonly rows: readonly Row[];
   private readonly sessions: MilvusSession[] = [];
 
-  constructor(private readonly o: SmokeOptions) {
-    this.tag = `_${o.runId.replace(/-/g, "_")}`;
+  constructor(private readonly options: SmokeOptions) {
+    this.tag = `_${options.runId.replace(/-/g, "_")}`;
     const name = `${PREFIX}${this.startedMs}_${randomBytes(4).toString("hex")}${this.tag}`;
-    const vectorFields = familyOf(o.spec.version).hybridSearch ? 2 : 1;
+    const vectorFields = familyOf(options.spec.version).hybridSearch ? 2 : 1;
     this.collection = { name, dimension: DIMENSION, vectorFields };
     this.rows = randomRows(ROWS, DIMENSION, vectorFields);
   }
@@ -90,7 +90,7 @@ class SmokeTest {
   }
 
   private async searchEverywhere(): Promise<void> {
-    const { peers, version } = this.o.spec;
+    const { peers, version } = this.options.spec;
     for (const checks of await Promise.all(peers.map((peer) => this.searchThrough(peer))))
       checks.forEach((check) => this.report(check));
     if (this.collection.vectorFields === 2) return;
@@ -103,7 +103,7 @@ class SmokeTest {
     let session: MilvusSession | undefined;
     const attempt = (what: string, work: (s: MilvusSession) => Promise<Finding>): Promise<SmokeCheck> => {
       const once = async (): Promise<Finding> => work((session ??= await this.open(address)));
-      return this.attempt(`${what} through ${peer.name} (${address})`, once, { signal: this.o.signal });
+      return this.attempt(`${what} through ${peer.name} (${address})`, once, { signal: this.options.signal });
     };
     return [
       await attempt("search", (s) => this.search(s, this.rows)),
@@ -160,14 +160,14 @@ class SmokeTest {
   private async load(s: MilvusSession): Promise<string> {
     const { name } = this.collection;
     // Milvus 2.6 also counts the query node inside each streaming node, which takes no replica.
-    const nodes = Math.min(await s.queryNodes(), mostReplicas(this.o.spec));
-    const replicas = advisedReplicas(nodes, familyOf(this.o.spec.version));
+    const nodes = Math.min(await s.queryNodes(), mostReplicas(this.options.spec));
+    const replicas = advisedReplicas(nodes, familyOf(this.options.spec.version));
     await s.load(name, replicas);
     const progress = async (): Promise<string | undefined> => {
       const percent = await s.loadProgress(name);
       return percent >= 100 ? undefined : `${percent} % with ${replicas} replica(s)`;
     };
-    await until(progress, { what: "load", deadlineMs: LOAD_MS, everyMs: 200, signal: this.o.signal });
+    await until(progress, { what: "load", deadlineMs: LOAD_MS, everyMs: 200, signal: this.options.signal });
     return `${replicas} replica(s)`;
   }
 
@@ -196,7 +196,7 @@ class SmokeTest {
 
   private async connectToAny(): Promise<MilvusSession> {
     const problems: string[] = [];
-    for (const peer of ownFirst(this.o.spec.peers, this.o.self)) {
+    for (const peer of ownFirst(this.options.spec.peers, this.options.self)) {
       try {
         return await this.open(this.endpoint(peer));
       } catch (error) {
@@ -207,29 +207,29 @@ class SmokeTest {
   }
 
   private async open(address: string): Promise<MilvusSession> {
-    const session = await this.o.milvus.session(address, this.o.password);
+    const session = await this.options.milvus.session(address, this.options.password);
     this.sessions.push(session);
     return session;
   }
 
   private endpoint(peer: PeerSpec): string {
-    return clientAddress(this.o.spec, peer.address, this.o.spec.ports.lb);
+    return clientAddress(this.options.spec, peer.address, this.options.spec.ports.lb);
   }
 
   private async check(name: string, work: () => Promise<Finding>, deadlineMs?: number): Promise<boolean> {
-    const check = await this.attempt(name, work, { deadlineMs, signal: this.o.signal });
+    const check = await this.attempt(name, work, { deadlineMs, signal: this.options.signal });
     this.report(check);
     return check.ok;
   }
 
   private report(check: SmokeCheck): void {
     this.checks.push(check);
-    this.o.onCheck?.(check);
+    this.options.onCheck?.(check);
   }
 
   /** Tries again until the deadline, because a cluster that has just lost a peer needs some seconds. */
   private async attempt(name: string, work: () => Promise<Finding>, o: Limits = {}): Promise<SmokeCheck> {
-    const { deadlineMs = this.o.checkMs ?? 30_000, signal } = o;
+    const { deadlineMs = this.options.checkMs ?? 30_000, signal } = o;
     const start = performance.now();
     let tries = 0;
     let found: Finding;

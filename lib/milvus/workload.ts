@@ -42,13 +42,13 @@ export class Workload {
   private readonly loops: Promise<void>[] = [];
   private isStopped = false;
 
-  constructor(private readonly o: WorkloadOptions) {
-    for (const address of o.addresses) {
+  constructor(private readonly options: WorkloadOptions) {
+    for (const address of options.addresses) {
       const ids = { first: randomInt(2 ** 47), count: 0 };
       this.acknowledged.push(ids);
       this.loops.push(
-        this.run("write", address, (session) => write(session, o.collection, ids)),
-        this.run("read", address, (session) => read(session, o.collection, ids)),
+        this.run("write", address, (session) => write(session, options.collection, ids)),
+        this.run("read", address, (session) => read(session, options.collection, ids)),
       );
     }
   }
@@ -90,7 +90,9 @@ export class Workload {
     const client: Client = { operation, address, success, downtimeMs: 0 };
     this.clients.push(client);
     while (!this.isStopped) {
-      const session = this.o.milvus.session(address, this.o.password, { callMs: CALL_TIMEOUT_MS });
+      const session = this.options.milvus.session(address, this.options.password, {
+        callMs: CALL_TIMEOUT_MS,
+      });
       // Connecting costs CPU time, which the daemon needs during an outage.
       const keepUntilMs = performance.now() + CALL_TIMEOUT_MS;
       do {

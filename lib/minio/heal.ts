@@ -39,8 +39,8 @@ export class Healer {
 
   private readonly now: () => number;
 
-  constructor(private readonly o: HealerOptions) {
-    this.now = o.clock ?? (() => performance.now());
+  constructor(private readonly options: HealerOptions) {
+    this.now = options.clock ?? (() => performance.now());
   }
 
   start(): void {
@@ -68,16 +68,17 @@ export class Healer {
     for (const peer of [...offline, ...restarted]) this.unhealed.set(peer, now);
     const back = [...this.unhealed].flatMap(([peer, at]) => (now - at > REDISCOVERY_S * 1000 ? [peer] : []));
     if (back.length === 0) return this.waiting(offline);
-    if (this.o.isPaused?.()) return `drives of ${back.join(", ")} are back, but automatic actions are paused`;
-    if (!this.o.isLeader()) {
+    if (this.options.isPaused?.())
+      return `drives of ${back.join(", ")} are back, but automatic actions are paused`;
+    if (!this.options.isLeader()) {
       // If the leader dies before it has healed them, MinIO's scanner still does.
       for (const peer of back) this.unhealed.delete(peer);
       return `drives of ${back.join(", ")} are back; the leader heals them`;
     }
     // Not retried: another peer may be offline for long, and MinIO's scanner visits these objects again.
-    const incomplete = await this.o.heal(signal);
+    const incomplete = await this.options.heal(signal);
     const rest = incomplete === undefined ? "" : `, but ${incomplete}`;
-    this.o.onHeal?.(`drives of ${back.join(", ")} have returned${rest}`);
+    this.options.onHeal?.(`drives of ${back.join(", ")} have returned${rest}`);
     for (const peer of back) this.unhealed.delete(peer);
     return `healed MinIO after ${back.join(", ")} returned${rest}`;
   }
@@ -89,7 +90,7 @@ export class Healer {
   }
 
   private async look(): Promise<readonly MinioNode[]> {
-    this.seen = await this.o.nodes().catch((error: unknown) => {
+    this.seen = await this.options.nodes().catch((error: unknown) => {
       this.seen = [];
       throw error;
     });
@@ -104,9 +105,9 @@ export class Healer {
       const did = await this.tick(signal).catch(
         (error: unknown) => `can't check MinIO's drives: ${messageOf(error)}`,
       );
-      if (did !== last && !signal.aborted) this.o.log.info(did);
+      if (did !== last && !signal.aborted) this.options.log.info(did);
       last = did;
-      await sleep(this.o.everyMs ?? 5_000, undefined, { signal }).catch(() => undefined);
+      await sleep(this.options.everyMs ?? 5_000, undefined, { signal }).catch(() => undefined);
     }
   }
 }

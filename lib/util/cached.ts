@@ -15,14 +15,14 @@ export class Cached<T> {
 
   constructor(
     private readonly load: () => Promise<T>,
-    private readonly o: CachedOptions = {},
+    private readonly options: CachedOptions = {},
   ) {}
 
   async get(): Promise<T> {
     const age = this.last ? this.now() - this.last.at : Infinity;
-    if (this.last && age <= (this.o.freshMs ?? 1_000)) return this.last.value;
+    if (this.last && age <= (this.options.freshMs ?? 1_000)) return this.last.value;
     const next = this.refresh();
-    if (!this.last || age > (this.o.staleMs ?? 5_000)) return next;
+    if (!this.last || age > (this.options.staleMs ?? 5_000)) return next;
     // If the cached value is too old, the caller gets the error.
     next.catch(() => undefined);
     return this.last.value;
@@ -53,6 +53,6 @@ export class Cached<T> {
   }
 
   private now(): number {
-    return (this.o.now ?? (() => performance.now()))();
+    return (this.options.now ?? (() => performance.now()))();
   }
 }

@@ -24,8 +24,8 @@ export abstract class PeriodicTask<O extends PeriodicTaskOptions = PeriodicTaskO
   private endPause: (() => void) | undefined;
   private isWoken = false;
 
-  constructor(protected readonly o: O) {
-    this.now = o.now ?? (() => performance.now());
+  constructor(protected readonly options: O) {
+    this.now = options.now ?? (() => performance.now());
   }
 
   abstract tick(): Promise<void>;
@@ -65,14 +65,14 @@ export abstract class PeriodicTask<O extends PeriodicTaskOptions = PeriodicTaskO
   }
 
   private failure(error: unknown): string {
-    const detail = this.o.log?.warn
+    const detail = this.options.log?.warn
       ? messageOf(error)
       : (error as Error | undefined)?.stack?.match(/^ +at .*/m)?.[0].trim();
     return `${this.constructor.name} failed, and will be retried: ${detail}`;
   }
 
   private async run(): Promise<void> {
-    const { tickMs = this.tickMs, log } = this.o;
+    const { tickMs = this.tickMs, log } = this.options;
     const report = withoutRepeats((text) => (log?.warn ? log.warn(text) : process.stderr.write(`${text}\n`)));
     if (!this.runsAtStart) await this.pause(tickMs);
     while (!this.stopped) {

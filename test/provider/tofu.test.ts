@@ -13,7 +13,7 @@ import { TERRAFORM_ENV } from "./support/workspace";
 
 jest.setTimeout(30 * 60_000); // OpenTofu may have to be compiled first
 
-const PATIENCE_MS = 180_000;
+const WAIT_TIMEOUT_MS = 180_000;
 
 let tofu: string;
 let fake: FakeCluster;
@@ -46,7 +46,7 @@ interface ResourceChange {
 
 /** The planned action for each resource, and its planned values. */
 async function planned(program: string, cwd: string): Promise<unknown[]> {
-  const options = { cwd, env: TERRAFORM_ENV, timeoutMs: PATIENCE_MS };
+  const options = { cwd, env: TERRAFORM_ENV, timeoutMs: WAIT_TIMEOUT_MS };
   await run(program, ["init", "-input=false"], options);
   await run(program, ["plan", "-input=false", "-out=plan"], options);
   const plan = await run(program, ["show", "-json", "plan"], options);
@@ -56,7 +56,7 @@ async function planned(program: string, cwd: string): Promise<unknown[]> {
 
 async function apply(): Promise<string> {
   const args = ["apply", "-input=false", "-no-color", "-auto-approve"];
-  return run(tofu, args, { cwd: stack(), env: TERRAFORM_ENV, timeoutMs: PATIENCE_MS });
+  return run(tofu, args, { cwd: stack(), env: TERRAFORM_ENV, timeoutMs: WAIT_TIMEOUT_MS });
 }
 
 test("OpenTofu plans the same as Terraform, applies it, and then plans no change", async () => {
@@ -72,7 +72,7 @@ test("OpenTofu plans the same as Terraform, applies it, and then plans no change
   expect(await apply()).toContain("0 added, 1 changed, 0 destroyed");
   expect(fake.jobs).toHaveLength(1);
   const again = ["plan", "-input=false", "-detailed-exitcode"];
-  expect((await tryRun(tofu, again, { cwd: stack(), env: TERRAFORM_ENV, timeoutMs: PATIENCE_MS })).code).toBe(
-    0,
-  );
+  expect(
+    (await tryRun(tofu, again, { cwd: stack(), env: TERRAFORM_ENV, timeoutMs: WAIT_TIMEOUT_MS })).code,
+  ).toBe(0);
 });

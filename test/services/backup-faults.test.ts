@@ -37,7 +37,7 @@ let shelf: BackupCatalog;
 beforeEach(async () => {
   peers = await Peers.start(dir.path());
   peers.milvusAccess = milvus;
-  const target = backupTarget(specWithTarget(minio, "vectors"), KEYS, { caPem: "", patienceMs: 0 });
+  const target = backupTarget(specWithTarget(minio, "vectors"), KEYS, { caPem: "", retryBudgetMs: 0 });
   peers.targetFor = () => target;
   shelf = new BackupCatalog(target, signal);
 });

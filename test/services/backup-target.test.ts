@@ -34,10 +34,10 @@ function targetOf(
   more: object = {},
   secrets = KEYS,
   backups: object = {},
-  patienceMs = 0,
+  retryBudgetMs = 0,
 ): BackupTarget {
   const spec = specWithTarget(minio, name, more, backups);
-  return backupTarget(spec, secrets, { caPem: "", patienceMs });
+  return backupTarget(spec, secrets, { caPem: "", retryBudgetMs });
 }
 
 async function* chunks(...all: Uint8Array[]): AsyncGenerator<Uint8Array> {

@@ -6,7 +6,7 @@ import { build } from "../../tools/build";
 import { ROOT } from "../../tools/exec";
 
 /** Each step takes seconds, or longer if the machine is busy. */
-const PATIENCE_MS = 170_000;
+const WAIT_TIMEOUT_MS = 170_000;
 
 /** The packed package (`npm pack`). */
 export interface Packed {
@@ -19,7 +19,7 @@ export async function pack(): Promise<Packed> {
   await build();
   const folder = mkdtempSync(join(tmpdir(), "packed-"));
   const args = ["pack", "--ignore-scripts", "--json", "--pack-destination", folder];
-  const [packed] = JSON.parse(await run("npm", args, { cwd: ROOT, timeoutMs: PATIENCE_MS })) as {
+  const [packed] = JSON.parse(await run("npm", args, { cwd: ROOT, timeoutMs: WAIT_TIMEOUT_MS })) as {
     filename: string;
     files: { path: string }[];
   }[];
@@ -80,5 +80,5 @@ export const commonJs = (program: string): string =>
 /** Runs a program in a folder, and returns its output. */
 export function execute(folder: string, file: string, program: string): Promise<string> {
   writeFileSync(join(folder, file), program);
-  return run(process.execPath, [file], { cwd: folder, timeoutMs: PATIENCE_MS });
+  return run(process.execPath, [file], { cwd: folder, timeoutMs: WAIT_TIMEOUT_MS });
 }

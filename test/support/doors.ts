@@ -45,15 +45,15 @@ export class Doors {
   readonly tried = new Set<number>();
   private readonly peer: PeerSpec;
 
-  constructor(private readonly o: DoorsOptions) {
-    this.peer = o.spec.peers[0]!;
+  constructor(private readonly options: DoorsOptions) {
+    this.peer = options.spec.peers[0]!;
   }
 
   /** As the daemon itself lists them. */
   async routes(): Promise<ApiRoute[]> {
-    const { certPem: cert, keyPem: key } = this.o.stranger;
-    const url = `https://${this.at(this.o.spec.ports.daemon)}/openapi.json`;
-    const { body } = await new HttpClient({ ca: this.o.caPem, cert, key }).get(url, ANSWER_MS);
+    const { certPem: cert, keyPem: key } = this.options.stranger;
+    const url = `https://${this.at(this.options.spec.ports.daemon)}/openapi.json`;
+    const { body } = await new HttpClient({ ca: this.options.caPem, cert, key }).get(url, ANSWER_MS);
     const { paths } = JSON.parse(body) as { paths: Record<string, object> };
     return Object.entries(paths).flatMap(([path, methods]) =>
       Object.keys(methods).map((method) => ({ method, path })),
@@ -62,16 +62,16 @@ export class Doors {
 
   /** Whether a daemon allows a route. Nothing is changed: requests that would change something have a content type that it refuses. */
   async daemon(shown: Shown, { method, path }: ApiRoute): Promise<boolean> {
-    const url = `https://${this.at(this.o.spec.ports.daemon)}${path.replace(/\{\w+\}/g, "x")}`;
+    const url = `https://${this.at(this.options.spec.ports.daemon)}${path.replace(/\{\w+\}/g, "x")}`;
     const status = await this.ask(url, shown, method.toUpperCase());
     if (status === undefined) throw new Error(`${method} ${path}: no answer`);
     return ![401, 429, ...(shown.readOnly ? [403] : [])].includes(status);
   }
 
-  async etcd({ papers = this.o.stranger }: Shown): Promise<string> {
-    const { ports } = this.o.spec;
+  async etcd({ papers = this.options.stranger }: Shown): Promise<string> {
+    const { ports } = this.options.spec;
     const url = `https://${this.at(ports.etcdClient)}`;
-    const tls = { ca: this.o.caPem, cert: papers.certPem, key: papers.keyPem };
+    const tls = { ca: this.options.caPem, cert: papers.certPem, key: papers.keyPem };
     const store = new EtcdAdapter({
       members: [{ name: this.peer.name, url }],
       tls,
@@ -83,7 +83,7 @@ export class Doors {
         () => false,
       );
     try {
-      if (await opens(keys(this.o.clusterId).spec)) return "all";
+      if (await opens(keys(this.options.clusterId).spec)) return "all";
       if (await opens(`${MILVUS_SESSIONS}version`)) return "Milvus' keys";
     } finally {
       store.close();
@@ -92,8 +92,8 @@ export class Doors {
     return member === 200 ? "members' port" : "—";
   }
 
-  async MinIO({ papers = this.o.stranger, minio }: Shown): Promise<string> {
-    const { spec, caPem } = this.o;
+  async MinIO({ papers = this.options.stranger, minio }: Shown): Promise<string> {
+    const { spec, caPem } = this.options;
     const storage = spec.storage as MinioStorage;
     const tls = new HttpClient({ ca: caPem, cert: papers.certPem, key: papers.keyPem });
     const nobody = { accessKey: "nobody", secretKey: "of this name" };
@@ -106,7 +106,7 @@ export class Doors {
   }
 
   async Milvus({ password }: Shown): Promise<string> {
-    const { ports } = this.o.spec;
+    const { ports } = this.options.spec;
     const who = new Metadata();
     if (password !== undefined) who.set("authorization", Buffer.from(`root:${password}`).toString("base64"));
     const doors = [ports.lb, ports.milvus].map((port) => call(this.at(port), COLLECTIONS, who));
@@ -115,7 +115,7 @@ export class Doors {
 
   /** Ports that are open between Milvus' roles without a credential. */
   async roles(): Promise<string> {
-    const { spec } = this.o;
+    const { spec } = this.options;
     const uses = portsOf(spec, this.peer.name).filter(({ owner }) => owner.startsWith("Milvus"));
     const closed: number[] = [];
     for (const { port, owner } of uses.filter((use) => use.port !== spec.ports.milvus)) {
@@ -129,7 +129,7 @@ export class Doors {
   }
 
   async Pulsar(shown: Shown): Promise<string> {
-    const { spec } = this.o;
+    const { spec } = this.options;
     const { host } = spec.queue as PulsarSingletonQueue;
     const { address } = spec.peers.find(({ name }) => name === host)!;
     const url = `https://${this.at(spec.ports.pulsarHttp, address)}/admin/v2/clusters`;
@@ -147,7 +147,7 @@ export class Doors {
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
       ...(method !== "GET" && { "content-type": "application/none" }),
     };
-    const tls = { ca: this.o.caPem, cert: papers?.certPem, key: papers?.keyPem };
+    const tls = { ca: this.options.caPem, cert: papers?.certPem, key: papers?.keyPem };
     const o = { method, headers, agent: false, signal: AbortSignal.timeout(ANSWER_MS), ...tls };
     return new Promise((resolve) => {
       const request = (url.startsWith("https:") ? https : http).request(url, o, (answer) => {

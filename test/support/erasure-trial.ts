@@ -15,7 +15,7 @@ const SIZES = [100, 2 << 20, 100, 100, 100, 100, 2 << 20, 100];
 const WHOLE_MS = 300_000;
 /** MinIO notices a paused VM only after two unanswered pings, which are 10 s apart. Earlier results say nothing. */
 const UNNOTICED_MS = 25_000;
-const PATIENCE_MS = 150_000;
+const WAIT_TIMEOUT_MS = 150_000;
 const ANSWER_MS = 12_000;
 
 /** The layout as MinIO reports it: a part of madmin's ErasureBackend (minio/madmin-go v3.0.109 info-commands.go). */
@@ -80,7 +80,7 @@ export class ErasureTrial {
       last = await this.look(expected.down);
       return noticed && isDeepStrictEqual(last, expected);
     };
-    await eventually(`${this.spec.name} answers`, PATIENCE_MS, settled).catch((error: unknown) => {
+    await eventually(`${this.spec.name} answers`, WAIT_TIMEOUT_MS, settled).catch((error: unknown) => {
       if (!last) throw error;
     });
     this.seen.push(last!);

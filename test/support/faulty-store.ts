@@ -40,9 +40,9 @@ export class FaultyStore {
 
   private constructor(
     private readonly server: http.Server,
-    private readonly o: FaultyStoreOptions,
+    private readonly options: FaultyStoreOptions,
   ) {
-    this.rate = o.rate;
+    this.rate = options.rate;
     server.on("request", (request, response) => {
       void this.pass(request, response).catch(() => response.destroy());
     });
@@ -68,7 +68,7 @@ export class FaultyStore {
     const body = await buffer(request);
     if (fault === "cut") return void response.destroy();
     if (fault === "busy") return say(response, 503, "SlowDown");
-    if (fault === "slow") await sleep(this.o.slowMs);
+    if (fault === "slow") await sleep(this.options.slowMs);
     const answer = await this.forward(request, body);
     const content = await buffer(answer);
     if (fault === "lost") return void response.destroy();
@@ -79,7 +79,7 @@ export class FaultyStore {
   }
 
   private next(): Fault | undefined {
-    const { random } = this.o;
+    const { random } = this.options;
     this.counts.requests += 1;
     if (!this.only && !random.chance(this.rate * FAULTS.length)) return undefined;
     const fault = this.only ?? random.pick(FAULTS);
@@ -92,7 +92,7 @@ export class FaultyStore {
     { method, url, headers }: http.IncomingMessage,
     body: Buffer,
   ): Promise<http.IncomingMessage> {
-    const { host, port, caPem } = this.o.store;
+    const { host, port, caPem } = this.options.store;
     const options = { host, port, method, path: url, headers };
     return new Promise((resolve, reject) => {
       const sent = caPem

@@ -51,7 +51,7 @@ export class Probe {
   /** Ids of rows that `stop` has found although they were deleted. */
   returned: number[] = [];
 
-  private constructor(private readonly o: ProbeOptions) {}
+  private constructor(private readonly options: ProbeOptions) {}
 
   static async start(o: ProbeOptions): Promise<Probe> {
     const probe = new Probe(o);
@@ -106,7 +106,7 @@ export class Probe {
   /** Results for a log: "longest gap of reads 1200 ms, of writes 900 ms; 3 calls failed". */
   noticed(): string {
     const [reads, writes] = [this.longestGapMs("read"), this.longestGapMs("write")];
-    const eventual = this.o.eventual ? `, of eventual reads ${this.longestGapMs("eventual")} ms` : "";
+    const eventual = this.options.eventual ? `, of eventual reads ${this.longestGapMs("eventual")} ms` : "";
     return `longest gap of reads ${reads} ms, of writes ${writes} ms${eventual}; ${this.failures().length} calls failed`;
   }
 
@@ -142,7 +142,7 @@ export class Probe {
   async stop(lateMs = 0): Promise<number[]> {
     this.stopping = true;
     await Promise.all(this.loops);
-    const client = this.client(this.o.endpoints[0]!, 30_000);
+    const client = this.client(this.options.endpoints[0]!, 30_000);
     const until = Date.now() + lateMs;
     try {
       let lost = await this.lostNow(client);
@@ -150,7 +150,7 @@ export class Probe {
         await new Promise((r) => setTimeout(r, 1_000));
         lost = await this.lostNow(client);
       }
-      await client.dropCollection({ collection_name: this.o.collection });
+      await client.dropCollection({ collection_name: this.options.collection });
       return lost;
     } finally {
       await client.closeConnection();
@@ -158,11 +158,11 @@ export class Probe {
   }
 
   private get callMs(): number {
-    return this.o.callMs ?? CALL_MS;
+    return this.options.callMs ?? CALL_MS;
   }
 
   private client(endpoint: string, timeout = this.callMs): MilvusClient {
-    const { username, password } = this.o;
+    const { username, password } = this.options;
     const client = new MilvusClient({
       address: endpoint,
       username,
@@ -177,8 +177,8 @@ export class Probe {
   }
 
   private async prepare(): Promise<void> {
-    const client = this.client(this.o.endpoints[0]!, 60_000);
-    const collection_name = this.o.collection;
+    const client = this.client(this.options.endpoints[0]!, 60_000);
+    const collection_name = this.options.collection;
     try {
       await must(
         client.createCollection({
@@ -197,7 +197,7 @@ export class Probe {
       await this.write(client);
       // Nodes can find rows in the object store even if they can't read the queue.
       await client.flushSync({ collection_names: [collection_name] });
-      await must(client.loadCollectionSync({ collection_name, replica_number: this.o.replicas }));
+      await must(client.loadCollectionSync({ collection_name, replica_number: this.options.replicas }));
     } finally {
       await client.closeConnection();
     }
@@ -226,16 +226,16 @@ export class Probe {
         void client.closeConnection().catch(() => undefined);
         client = this.client(trace.endpoint);
       }
-      await new Promise((r) => setTimeout(r, this.o.pauseMs ?? PAUSE_MS));
+      await new Promise((r) => setTimeout(r, this.options.pauseMs ?? PAUSE_MS));
     }
     await client.closeConnection().catch(() => undefined);
   }
 
   private async write(client: MilvusClient): Promise<void> {
     const id = this.nextId++;
-    await must(client.insert({ collection_name: this.o.collection, data: [{ id, v: vector(id) }] }));
+    await must(client.insert({ collection_name: this.options.collection, data: [{ id, v: vector(id) }] }));
     this.acknowledged.add(id);
-    if (this.o.deletes && id % 2 === 0) this.deletable.push(id);
+    if (this.options.deletes && id % 2 === 0) this.deletable.push(id);
   }
 
   /** Deletes the oldest even id, so rows of all ages stay. Until the response, it is unknown whether the row exists, so it isn't checked. */
@@ -243,13 +243,13 @@ export class Probe {
     const id = this.deletable.shift();
     if (id === undefined) return;
     this.acknowledged.delete(id);
-    await must(client.delete({ collection_name: this.o.collection, filter: `id in [${id}]` }));
+    await must(client.delete({ collection_name: this.options.collection, filter: `id in [${id}]` }));
     this.deleted.add(id);
   }
 
   private async read(client: MilvusClient, consistency_level: ConsistencyLevelEnum): Promise<void> {
     const reply = await client.search({
-      collection_name: this.o.collection,
+      collection_name: this.options.collection,
       data: [vector(1)],
       limit: 1,
       // Milvus 2.3 fetches vectors with a second read, which is always strongly consistent.
@@ -277,7 +277,7 @@ export class Probe {
 
   private async absentOf(client: MilvusClient, ids: number[]): Promise<number[]> {
     const reply = await client.query({
-      collection_name: this.o.collection,
+      collection_name: this.options.collection,
       filter: `id in [${ids.join(",")}]`,
       output_fields: ["id"],
       consistency_level: ConsistencyLevelEnum.Strong,

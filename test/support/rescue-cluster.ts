@@ -13,7 +13,7 @@ import { EtcdAdapter } from "../../lib/etcd/adapter";
 import { connectTcp } from "../../lib/api/peers";
 import type { Docker } from "../../lib/docker/interface";
 import { Redactor } from "../../lib/util/redact";
-import { RescueDesk } from "../../lib/daemon/rescue/desk";
+import { RescueService } from "../../lib/daemon/rescue/service";
 import { Serial } from "../../lib/util/serial";
 import type { Adapters } from "../../lib/daemon/forming/step";
 import type { TaskContext } from "../../lib/daemon/tasks/task";
@@ -199,7 +199,7 @@ export class RescuePeer {
   /** Starts its daemon and its etcd. */
   async up(): Promise<void> {
     const { config, cluster } = this;
-    const desk = new RescueDesk({
+    const service = new RescueService({
       log: cluster.log.log,
       redactor: new Redactor(),
       cluster: () => this,
@@ -214,7 +214,7 @@ export class RescuePeer {
     const { address, daemonPort } = config.identity;
     if (hasEtcd(this.spec, this)) await this.etcd.start("etcd");
     this.close ??= await listen({
-      routes: [...internal, ...rescueRoutes(desk)],
+      routes: [...internal, ...rescueRoutes(service)],
       leadership: { leads: () => false, address: async () => undefined },
       tokenSha256: () => this.token.sha256,
       isMember: async () => true,

@@ -30,7 +30,7 @@ export function addChange(program: Command): void {
       .argument("<peer>", "its name"),
     {
       to: ({ spec }, name, { cluster }) => {
-        if (cluster.o.peer === name)
+        if (cluster.options.peer === name)
           throw new UsageError(`this VM is ${name}: run the command on a peer that stays`);
         refuseNeeded(spec, name);
         return withoutPeer(spec, name);

@@ -35,7 +35,7 @@ export function addDiagnose(program: Command): void {
 
 async function diagnose(cluster: Cluster, o: DiagnoseOptions): Promise<number> {
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
-  const file = o.file ?? join(cluster.o.dataRoot ?? ".", `milvus-diagnose-${time}.zip`);
+  const file = o.file ?? join(cluster.options.dataRoot ?? ".", `milvus-diagnose-${time}.zip`);
   refuseUnseen(cluster, file);
   const bundle = new SupportBundle(cluster, await cluster.ask((client) => client.status()), o.since);
   await pipeline(bundle.archive(), createWriteStream(file, { flags: "wx", mode: 0o600 })).catch(

@@ -11,7 +11,7 @@ import { duration } from "../format";
 import { followJob } from "../jobs/follow";
 import { jobCommand } from "../jobs/run";
 import { note } from "../output";
-import { persist } from "../persist";
+import { retryTransient } from "../retry";
 import { tinted } from "../style";
 import { table } from "../table";
 
@@ -72,7 +72,7 @@ function pulsarWarning(spec: ClusterSpec): string {
 async function follow({ cluster, o }: Asked<Options>, job: Job): Promise<Job> {
   const manually = `milvus-onprem jobs cancel ${job.id}`;
   const onInterrupt = (): void => {
-    persist(() => cluster.ask((client) => client.jobs.cancel(job.id)), RETRY_SECONDS * 1_000).catch(
+    retryTransient(() => cluster.ask((client) => client.jobs.cancel(job.id)), RETRY_SECONDS * 1_000).catch(
       (error: Error) => note(`can't cancel the test: ${error.message}; try ${manually}`),
     );
     note("cancelling: waiting until the current fault has ended, and the cleanup is done");

@@ -7,7 +7,7 @@ import { duration, moment } from "../format";
 import { logText } from "../jobs/follow";
 import { exitOf } from "../jobs/run";
 import { note, print, printLine } from "../output";
-import { persist } from "../persist";
+import { retryTransient } from "../retry";
 import { tinted } from "../style";
 import { facts, table } from "../table";
 
@@ -57,7 +57,7 @@ function addCancel(jobs: Command): void {
     .description("ask a job to stop at its next safe point")
     .argument("<id>", "id of the job");
   clusterCommand(command, async ({ cluster, o }, id = "") => {
-    const job = await persist(() => cluster.ask((client) => client.jobs.cancel(id)));
+    const job = await retryTransient(() => cluster.ask((client) => client.jobs.cancel(id)));
     print(o.output, job, cancelText);
     return EXIT.ok;
   });

@@ -18,7 +18,7 @@ import {
   underWay,
   vmId,
 } from "../vm/admission";
-import { type ClusterDesk, openDesk, refusal } from "../vm/cluster-desk";
+import { type AdmissionClient, openAdmission, refusal } from "../vm/admission-client";
 import { waitFormed } from "../vm/formed";
 import { mustFit } from "../vm/look";
 import { comingPlace, type ComingPlace, type PlaceOptions, takePlace } from "../vm/place";
@@ -84,9 +84,9 @@ async function join(endpoint: string, given: string | undefined, o: JoinOptions)
   const before = await whatIsHere(vm, o);
   if (before.papers && (await isMember(before.papers)))
     return note("this VM is already a member of its cluster");
-  const desk = await openDesk(endpoint, await readToken(vm, given, o.tokenFile));
-  const terms = await desk.daemon.joinTerms().catch(async (error: unknown) => {
-    throw await refusal(error, desk);
+  const admission = await openAdmission(endpoint, await readToken(vm, given, o.tokenFile));
+  const terms = await admission.daemon.joinTerms().catch(async (error: unknown) => {
+    throw await refusal(error, admission);
   });
   const self = await describeVm(vm.machine, named(before, o));
   refuseOtherCluster(before, terms);
@@ -94,14 +94,14 @@ async function join(endpoint: string, given: string | undefined, o: JoinOptions)
     throw new UsageError("--replace and --own-pool need a formed cluster, and this one is not formed yet");
   const keys = await joinKeys(before);
   const place = terms.formed
-    ? await comingPlace(desk, terms, { self: { ...self, instance: await vmId(keys) }, o })
+    ? await comingPlace(admission, terms, { self: { ...self, instance: await vmId(keys) }, o })
     : undefined;
   if (place?.job) return enter(place, terms, self, o);
   const needs = place ? needsOf(place.change.to, self.name) : terms;
   await mustFitIn(vm, { ...terms, ...needs }, self, before);
-  const reply = await ask(vm, desk, terms, { self, before, keys });
+  const reply = await ask(vm, admission, terms, { self, before, keys });
   for (const warning of reply.warnings) note(`warning: ${warning}`);
-  const papers = papersOf(desk, terms, self, { keys, reply });
+  const papers = papersOf(admission, terms, self, { keys, reply });
   await enroll(vm, papers, { ...needs, again: "run join again with --resume" });
   await removeDraft(vm.machine);
   if (place) return enter(place, terms, self, o);
@@ -184,7 +184,7 @@ function refuseOtherCluster({ papers }: Before, terms: JoinTerms): void {
 }
 
 function papersOf(
-  { caPem, endpoint }: ClusterDesk,
+  { caPem, endpoint }: AdmissionClient,
   { clusterId, daemonPort, dataRoot }: JoinTerms,
   { name, address }: VmName,
   { keys, reply }: { keys: JoinKeys; reply: JoinReply },

@@ -3,7 +3,7 @@ import { pauseText } from "../../plan/text";
 import { clusterCommand } from "../cluster-command";
 import { EXIT } from "../exit";
 import { print } from "../output";
-import { persist } from "../persist";
+import { retryTransient } from "../retry";
 
 /** Covers a leader election. */
 const DEADLINE_MS = 30_000;
@@ -14,7 +14,7 @@ export function addPause(program: Command): void {
     .description("switch off automatic restarts and failovers, for maintenance")
     .option("--reason <text>", "shown by status, and in plans");
   clusterCommand<{ reason?: string }>(pause, async ({ cluster, o }) => {
-    const paused = await persist(() => cluster.ask((client) => client.pause(o.reason)), DEADLINE_MS);
+    const paused = await retryTransient(() => cluster.ask((client) => client.pause(o.reason)), DEADLINE_MS);
     const advice =
       "Nothing is restarted and nothing fails over, not even the virtual IP, until: milvus-onprem unpause";
     print(o.output, { paused }, () => `${pauseText(paused)}\n${advice}`);
@@ -22,7 +22,7 @@ export function addPause(program: Command): void {
   });
   const unpause = program.command("unpause").description("switch automatic restarts and failovers on again");
   clusterCommand(unpause, async ({ cluster, o }) => {
-    await persist(() => cluster.ask((client) => client.unpause()), DEADLINE_MS);
+    await retryTransient(() => cluster.ask((client) => client.unpause()), DEADLINE_MS);
     print(o.output, { paused: null }, () => "automatic actions are on");
     return EXIT.ok;
   });

@@ -24,7 +24,7 @@ export function addRotateToken(program: Command): void {
     .option("--sha256 <hex>", "SHA-256 of a token that you have created yourself", sha256)
     .option("-d, --detach", "do not wait for the job to finish");
   clusterCommand<RotateOptions>(command, (asked) =>
-    asked.o.sha256 === undefined ? rotate(asked) : rotateTo(asked, asked.o.sha256),
+    asked.options.sha256 === undefined ? rotate(asked) : rotateTo(asked, asked.options.sha256),
   );
 }
 
@@ -42,7 +42,7 @@ async function rotateTo({ cluster, o }: RotateAsked, sha256: string): Promise<nu
  * continues with the new one.
  */
 async function rotate({ cluster, o }: RotateAsked): Promise<number> {
-  const { caPem, context } = cluster.o;
+  const { caPem, context } = cluster.options;
   if (context === undefined && !o.print) {
     throw new UsageError(
       "a peer stores no token: give --print to see the new one, or --sha256 with the hash of your own",

@@ -4,7 +4,7 @@ import type { Cluster } from "../cluster";
 import { clusterCommand } from "../cluster-command";
 import { EXIT } from "../exit";
 import { print } from "../output";
-import { persist } from "../persist";
+import { retryTransient } from "../retry";
 import { ProgressLine } from "../progress";
 import { duration } from "../format";
 
@@ -44,7 +44,7 @@ async function successor(cluster: Cluster, term: string): Promise<string | undef
   const end = performance.now() + DEADLINE_MS;
   try {
     while (performance.now() < end) {
-      const { leader } = await persist(() => cluster.ask((client) => client.leader()), DEADLINE_MS);
+      const { leader } = await retryTransient(() => cluster.ask((client) => client.leader()), DEADLINE_MS);
       if (leader && leader.term !== term) return leader.peer;
       await sleep(LOOK_MS);
     }

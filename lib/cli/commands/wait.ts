@@ -65,7 +65,7 @@ async function look(cluster: Cluster, { goal, jobId = "" }: WaitRequest): Promis
     const status = await cluster.ask((client) => client.status());
     return { missing: MISSING[goal](status) };
   } catch (error) {
-    if (isPassing(error)) return { missing: (error as Error).message };
+    if (isTransient(error)) return { missing: (error as Error).message };
     throw error;
   }
 }
@@ -96,7 +96,7 @@ function isServed({ peers }: StatusReply): boolean {
 }
 
 /** If the job doesn't exist or the token is wrong, trying again is useless. */
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   if (error instanceof DaemonError) return error.status >= 500 || error.status === 429;
   return error instanceof DaemonUnreachableError;
 }

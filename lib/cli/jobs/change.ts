@@ -4,7 +4,7 @@ import { sameSpec } from "../../cluster/same";
 import type { ClusterSpec, CompileResult, Problem } from "../../cluster/spec";
 import { allowsFewerReplicas, crowdedRefusals, type Loaded } from "../../plan/crowded";
 import { openPortsWarnings } from "../../plan/firewall";
-import { knownHoles } from "../../plan/holes";
+import { knownVulnerabilities } from "../../plan/vulnerabilities";
 import { thinText } from "../../plan/resilience";
 import { type Leg, legsOf, planRoute } from "../../plan/route";
 import type { ChangeStep } from "../../plan/step";
@@ -36,7 +36,7 @@ export async function planned(
   const { steps, refusals, warnings } = planRoute(from, to, request.unfinished);
   const crowded = allowsFewerReplicas(from, to) ? crowdedRefusals(from, to, await loaded(cluster)) : [];
   if (refusals.length + crowded.length > 0) throw refused([...refusals, ...crowded]);
-  for (const { message } of [...problems, ...openPortsWarnings(to), ...knownHoles(to), ...warnings])
+  for (const { message } of [...problems, ...openPortsWarnings(to), ...knownVulnerabilities(to), ...warnings])
     note(`warning: ${message}`);
   const thin = await cluster
     .ask((client) => client.status())

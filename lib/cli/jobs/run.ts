@@ -6,7 +6,7 @@ import { clusterCommand, type Asked } from "../cluster-command";
 import { EXIT } from "../exit";
 import { duration } from "../format";
 import { note, print, type OutputFormat } from "../output";
-import { persist } from "../persist";
+import { retryTransient } from "../retry";
 import { tinted } from "../style";
 import { followJob } from "./follow";
 
@@ -45,7 +45,7 @@ export function jobCommand<O = object>(command: Command, job: JobCommand<O & Job
 /** Submits a job only once, even if the request has to be repeated. */
 export function submit(cluster: Cluster, request: Omit<JobRequest, "idempotencyKey">): Promise<Job> {
   const idempotencyKey = randomUUID();
-  return persist(() => cluster.ask((client) => client.jobs.submit({ ...request, idempotencyKey })));
+  return retryTransient(() => cluster.ask((client) => client.jobs.submit({ ...request, idempotencyKey })));
 }
 
 export function announce(job: Job, output: OutputFormat): number {

@@ -3,7 +3,7 @@ import type { ClusterSpec, Problem } from "../../cluster/spec";
 import type { Predates } from "../../cluster/new-defaults";
 import { showsNoFirewall } from "../../plan/firewall";
 import { showsShares } from "../../plan/summary";
-import { knownHoles } from "../../plan/holes";
+import { knownVulnerabilities } from "../../plan/vulnerabilities";
 import { type DraftModel, UNKNOWN, type Value } from "../../provider/framework";
 import { desired } from "../../provider/resources/cluster/desired";
 import type { ClusterAttributes } from "../../provider/resources/cluster/schema";
@@ -31,7 +31,7 @@ export function specsOf({ before, after, unknown }: ClusterChange): Specs {
   return {
     before: old,
     after: wanted?.spec && withOthers(wanted.spec, new Set(others.map(([name]) => name))),
-    problems: [...(wanted?.problems ?? []), ...(wanted?.spec ? knownHoles(wanted.spec, old) : [])],
+    problems: [...(wanted?.problems ?? []), ...(wanted?.spec ? knownVulnerabilities(wanted.spec, old) : [])],
     unknownAddresses: wanted?.unknownAddresses ?? [],
   };
 }

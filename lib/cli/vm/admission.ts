@@ -5,7 +5,7 @@ import type { JoinReply, JoinRequest, JoinTerms } from "../../api/wire";
 import { CONFIG_DIR } from "../../cluster/paths";
 import type { Machine, PeerPapers } from "../../host";
 import type { KeyRequest } from "../../pki";
-import { type ClusterDesk, refusal } from "./cluster-desk";
+import { type AdmissionClient, refusal } from "./admission-client";
 import type { ThisVm, VmName } from "./this-vm";
 
 /** An unfinished join. It is stored on the VM until the VM is a peer, so that `--resume` continues with the same keys. */
@@ -67,11 +67,11 @@ export interface Applicant {
 /** Sends the join request. The keys never leave this VM, and a refused request leaves nothing behind. */
 export async function ask(
   { machine }: ThisVm,
-  desk: ClusterDesk,
+  admission: AdmissionClient,
   terms: JoinTerms,
   { self, before, keys }: Applicant,
 ): Promise<JoinReply> {
-  const { endpoint } = desk;
+  const { endpoint } = admission;
   const { name, address } = self;
   const { daemonPort, dataRoot } = terms;
   const draft = { endpoint, name, address, keyPem: keys.own.keyPem, milvusKeyPem: keys.milvus.keyPem };
@@ -88,7 +88,7 @@ export async function ask(
     clockMs: Date.now(),
   };
   try {
-    return await desk.daemon.join(request);
+    return await admission.daemon.join(request);
   } catch (error) {
     if (!(error instanceof DaemonError) || error.status >= 500) {
       throw new Error(`${(error as Error).message}. When that is fixed, continue with --resume`, {
@@ -96,7 +96,7 @@ export async function ask(
       });
     }
     if (!before.papers) await removeDraft(machine);
-    throw await refusal(error, desk);
+    throw await refusal(error, admission);
   }
 }
 

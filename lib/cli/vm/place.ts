@@ -10,8 +10,8 @@ import { UsageError } from "../exit";
 import { jobTo, planned, type PlannedChange } from "../jobs/change";
 import { followJob } from "../jobs/follow";
 import { note, type OutputFormat } from "../output";
-import { persist } from "../persist";
-import { refusal, type ClusterDesk } from "./cluster-desk";
+import { retryTransient } from "../retry";
+import { refusal, type AdmissionClient } from "./admission-client";
 
 export interface PlaceOptions {
   /** Name of the peer that this VM replaces, because its own VM is lost. */
@@ -24,7 +24,7 @@ export interface PlaceOptions {
 
 /** How this VM joins a formed cluster. */
 export interface ComingPlace {
-  readonly desk: ClusterDesk;
+  readonly admission: AdmissionClient;
   readonly cluster: Cluster;
   readonly request: PlaceRequest;
   readonly change: PlannedChange;
@@ -34,25 +34,25 @@ export interface ComingPlace {
 
 /** Plans the change with which this VM joins. Throws all reasons why it can't, before anything is changed. */
 export async function comingPlace(
-  desk: ClusterDesk,
+  admission: AdmissionClient,
   terms: JoinTerms,
   { self, o }: { readonly self: Required<Place>; readonly o: PlaceOptions },
 ): Promise<ComingPlace> {
   refusePlace(terms, self.name, o);
   const { name, address, instance } = self;
   const request = { name, address, instance, drives: o.ownPool, pulsarHost: o.pulsarHost };
-  const cluster = clusterOf(desk, terms);
+  const cluster = clusterOf(admission, terms);
   const change = await planned(cluster, ({ spec }) => withPlace(spec, request));
-  return { desk, cluster, request, change, job: await jobTo(cluster, change.to) };
+  return { admission, cluster, request, change, job: await jobTo(cluster, change.to) };
 }
 
 /** Makes the leader add this VM, and follows the job. The VM's daemon must be running. */
 export async function takePlace(
-  { desk, cluster, request, job }: ComingPlace,
+  { admission, cluster, request, job }: ComingPlace,
   output: OutputFormat,
 ): Promise<Job> {
   const refused = async (error: unknown): Promise<never> => {
-    throw await refusal(error, desk, "then continue with --resume");
+    throw await refusal(error, admission, "then continue with --resume");
   };
   const taking = job ?? (await submit(cluster, request).catch(refused));
   const ended = await followJob(cluster, taking, { quiet: output === "json" });
@@ -63,11 +63,11 @@ export async function takePlace(
 
 function submit(cluster: Cluster, request: PlaceRequest): Promise<Job> {
   const idempotencyKey = randomUUID();
-  return persist(() => cluster.ask((client) => client.takePlace({ ...request, idempotencyKey })));
+  return retryTransient(() => cluster.ask((client) => client.takePlace({ ...request, idempotencyKey })));
 }
 
 /** Connects through any of its peers. */
-function clusterOf({ caPem, endpoint, token }: ClusterDesk, terms: JoinTerms): Cluster {
+function clusterOf({ caPem, endpoint, token }: AdmissionClient, terms: JoinTerms): Cluster {
   const others = terms.peers.map(({ address }) => hostPort(address, terms.daemonPort));
   const endpoints = [...new Set([endpoint, ...others])];
   const daemons = daemonsOf({ endpoints, caCertPem: caPem, token });

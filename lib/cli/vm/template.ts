@@ -7,7 +7,7 @@ import type { ClusterSpec, ControlSpec, Images, Ports, SecuritySpec } from "../.
 import { findFamily, RECOMMENDED_VERSION } from "../../cluster/version";
 import { type ClusterTemplate, compileAhead } from "../../daemon/joining/pending-cluster";
 import type { LocalHost } from "../../host";
-import { knownHoles } from "../../plan/holes";
+import { knownVulnerabilities } from "../../plan/vulnerabilities";
 import { pairs } from "../arguments";
 import { UsageError } from "../exit";
 import { note } from "../output";
@@ -131,7 +131,7 @@ export function checkedSpec(
     );
   }
   for (const p of text) warn(p.line);
-  for (const { path, message } of knownHoles(spec)) warn(`${path}: ${message}`);
+  for (const { path, message } of knownVulnerabilities(spec)) warn(`${path}: ${message}`);
   return spec;
 }
 

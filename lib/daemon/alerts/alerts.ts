@@ -18,18 +18,18 @@ export interface AlertsOptions {
 
 /** Writes alerts as plain lines to stdout and into the log, and posts them to the webhook if there is one. */
 export class Alerts implements AlertSink {
-  constructor(private readonly o: AlertsOptions) {}
+  constructor(private readonly options: AlertsOptions) {}
 
   raise(alert: Alert): void {
-    const { cluster, log, redactor, format, webhook, write = toStdout } = this.o;
+    const { cluster, log, redactor, format, webhook, write = toStdout } = this.options;
     write(`${redactor.text(alertLine(alert))}\n`);
     log.warn({ alert: alert.name, ...alert.fields }, alert.summary);
-    this.o.onRaise?.(alert);
+    this.options.onRaise?.(alert);
     webhook?.post(redactor.text(JSON.stringify(PAYLOADS[format()](alert, cluster))));
   }
 
   async stop(): Promise<void> {
-    await this.o.webhook?.stop();
+    await this.options.webhook?.stop();
   }
 }
 

@@ -27,13 +27,15 @@ export class Webhook {
   private readonly queue: string[] = [];
   private sending: Promise<void> | undefined;
 
-  constructor(private readonly o: WebhookOptions) {}
+  constructor(private readonly options: WebhookOptions) {}
 
   post(body: string): void {
     if (this.stopping.signal.aborted) return;
     if (this.queue.length >= QUEUE_LIMIT) {
       this.queue.shift();
-      this.o.log.warn(`alert webhook: more than ${QUEUE_LIMIT} alerts are waiting: the oldest is dropped`);
+      this.options.log.warn(
+        `alert webhook: more than ${QUEUE_LIMIT} alerts are waiting: the oldest is dropped`,
+      );
     }
     this.queue.push(body);
     this.sending ??= this.drain().finally(() => (this.sending = undefined));
@@ -53,7 +55,7 @@ export class Webhook {
 
   private async deliver(body: string): Promise<void> {
     const { signal } = this.stopping;
-    const { log, attempts = ATTEMPTS, firstPauseMs: pauseMs = FIRST_PAUSE_MS } = this.o;
+    const { log, attempts = ATTEMPTS, firstPauseMs: pauseMs = FIRST_PAUSE_MS } = this.options;
     for (let attempt = 1; !signal.aborted; attempt++) {
       const failure = await this.attempt(body);
       if (!failure) return;
@@ -68,7 +70,7 @@ export class Webhook {
 
   /** `isFinal`: another attempt would fail in the same way. */
   private async attempt(body: string): Promise<{ why: string; isFinal: boolean } | undefined> {
-    const { url, http } = this.o;
+    const { url, http } = this.options;
     const headers = { "content-type": "application/json" };
     try {
       const { status } = await http.send({ method: "POST", url, headers, body, timeoutMs: REQUEST_MS });

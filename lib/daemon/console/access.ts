@@ -20,9 +20,9 @@ export interface AccessOptions {
 export class LimitedAccess {
   readonly sessions: Sessions;
 
-  constructor(private readonly o: AccessOptions) {
-    const { clusterId, name } = o.config.identity;
-    this.sessions = new Sessions({ scope: `${clusterId}/${name}`, tokenSha256: o.tokenSha256 });
+  constructor(private readonly options: AccessOptions) {
+    const { clusterId, name } = options.config.identity;
+    this.sessions = new Sessions({ scope: `${clusterId}/${name}`, tokenSha256: options.tokenSha256 });
   }
 
   async roleOf(headers: IncomingHttpHeaders): Promise<Role | undefined> {
@@ -32,12 +32,12 @@ export class LimitedAccess {
 
   /** What a login code, the cluster's token or a read-only token grants in the console. */
   async grantOf(secret: string): Promise<Grant | undefined> {
-    const role = isTokenOf(secret, this.o.tokenSha256()) ? "operate" : this.sessions.redeem(secret);
+    const role = isTokenOf(secret, this.options.tokenSha256()) ? "operate" : this.sessions.redeem(secret);
     return role ? { role, expiresMs: Infinity } : this.readGrant(secret);
   }
 
   async newReadToken(validSeconds: number | undefined): Promise<ReadTokenReply> {
-    const [spec, seal, caCertPem] = [this.o.spec(), await this.seal(), this.o.config.tls.ca];
+    const [spec, seal, caCertPem] = [this.options.spec(), await this.seal(), this.options.config.tls.ca];
     if (!spec || !seal) throw new Conflict("the cluster is not formed yet: see GET /form");
     const end = validSeconds === undefined ? undefined : new Date(Date.now() + validSeconds * 1_000);
     return {
@@ -56,7 +56,7 @@ export class LimitedAccess {
   }
 
   private async seal(): Promise<TokenSeal | undefined> {
-    const stored = await this.o.secrets.load();
-    return stored && readTokenSeal(stored.cluster, this.o.tokenSha256());
+    const stored = await this.options.secrets.load();
+    return stored && readTokenSeal(stored.cluster, this.options.tokenSha256());
   }
 }

@@ -35,8 +35,8 @@ export class Sessions {
   private readonly sessions = new Map<string, Grant & { usedMs: number }>();
   private readonly cookie: string;
 
-  constructor(private readonly o: SessionsOptions) {
-    this.cookie = `__Host-console-${sha256(o.scope).slice(0, 12)}`;
+  constructor(private readonly options: SessionsOptions) {
+    this.cookie = `__Host-console-${sha256(options.scope).slice(0, 12)}`;
   }
 
   newCode(role: Role): { code: string; expiresMs: number } {
@@ -84,7 +84,7 @@ export class Sessions {
 
   /** A hash, so that the time of a lookup reveals nothing. */
   private keyOf(...secrets: unknown[]): string {
-    return sha256(JSON.stringify([this.o.tokenSha256(), ...secrets]));
+    return sha256(JSON.stringify([this.options.tokenSha256(), ...secrets]));
   }
 }
 

@@ -31,24 +31,24 @@ export class MinioDrives {
   /** A restart that overlaps with another, or with `stop`, would leave a healer running. */
   private readonly changes = new Serial();
 
-  constructor(private readonly o: MinioDrivesOptions) {}
+  constructor(private readonly options: MinioDrivesOptions) {}
 
   /** Does nothing if the cluster uses other storage. */
   start({ cluster, next }: StoredSecrets): void {
-    const spec = this.o.spec();
+    const spec = this.options.spec();
     if (this.healer || !hasMinio(spec)) return;
-    const minio = new MinioAdapter(this.o.http, spec, cluster, next && [next.cluster]);
-    const nearest = nearestFirst(spec, this.o.self);
+    const minio = new MinioAdapter(this.options.http, spec, cluster, next && [next.cluster]);
+    const nearest = nearestFirst(spec, this.options.self);
     this.healer = new Healer({
       nodes: async () => {
-        if (this.o.stopped()) throw new Error("the cluster is stopped");
+        if (this.options.stopped()) throw new Error("the cluster is stopped");
         return askOneOf(nearest, minio);
       },
       heal: (signal) => minio.heal(nearest[0]!, signal),
-      isLeader: this.o.leads,
-      isPaused: this.o.isPaused,
-      onHeal: (reason) => this.o.events.record("heal", "minio", reason),
-      log: this.o.log,
+      isLeader: this.options.leads,
+      isPaused: this.options.isPaused,
+      onHeal: (reason) => this.options.events.record("heal", "minio", reason),
+      log: this.options.log,
     });
     this.healer.start();
   }
@@ -78,7 +78,7 @@ export class MinioDrives {
 
   /** This peer and its drives. */
   get own(): MinioNode | undefined {
-    return this.nodes.find(({ peer }) => peer === this.o.self);
+    return this.nodes.find(({ peer }) => peer === this.options.self);
   }
 
   /** Drives that MinIO can't use, on any peer. */

@@ -50,9 +50,9 @@ export class Election {
   private troubled: string | undefined;
   private loop: Promise<void> | undefined;
 
-  constructor(private readonly o: ElectionOptions) {
-    this.ttlMs = (o.ttlSeconds ?? 10) * 1000;
-    this.now = o.clock ?? (() => performance.now());
+  constructor(private readonly options: ElectionOptions) {
+    this.ttlMs = (options.ttlSeconds ?? 10) * 1000;
+    this.now = options.clock ?? (() => performance.now());
   }
 
   /** Campaigns from now on, until `stop`. */
@@ -67,7 +67,7 @@ export class Election {
 
   /** Who leads according to etcd. */
   async leader(): Promise<{ peer: string; term: string } | undefined> {
-    const found = await this.o.store.get(this.o.key);
+    const found = await this.options.store.get(this.options.key);
     return found && { peer: found.value, term: found.createRevision };
   }
 
@@ -94,13 +94,13 @@ export class Election {
   }
 
   private async run(signal: AbortSignal): Promise<void> {
-    const unsubscribe = this.o.subscribe(() => this.woken.abort());
+    const unsubscribe = this.options.subscribe(() => this.woken.abort());
     while (!signal.aborted) {
       try {
         await this.vacancy(signal);
         // Gives a head start to the others, so that two peers that step down don't keep electing each other.
         if (this.now() - this.steppedDownMs < this.ttlMs) await this.sleep(this.ttlMs / 50, signal);
-        const isEligible = !signal.aborted && ((await this.o.isEligible?.()) ?? true);
+        const isEligible = !signal.aborted && ((await this.options.isEligible?.()) ?? true);
         const held = isEligible && (await this.campaign(signal));
         this.recovered();
         if (held) await this.lead(held);
@@ -115,7 +115,7 @@ export class Election {
 
   /** Waits until nobody leads. After stepping down, it first leaves the key to the others for half the TTL. */
   private async vacancy(signal: AbortSignal): Promise<void> {
-    const { store, key } = this.o;
+    const { store, key } = this.options;
     const sitsOutUntilMs = this.now() + this.ttlMs / 2;
     while (!signal.aborted) {
       this.takeWakeUp();
@@ -135,12 +135,12 @@ export class Election {
   }
 
   private sleep(ms: number, signal: AbortSignal): Promise<void> {
-    return this.o.sleep?.(ms, signal) ?? sleep(ms, undefined, { signal }).catch(() => undefined);
+    return this.options.sleep?.(ms, signal) ?? sleep(ms, undefined, { signal }).catch(() => undefined);
   }
 
   private async campaign(stop: AbortSignal): Promise<Leadership | undefined> {
-    const { store, key, candidate } = this.o;
-    const fence = new Fence(this.ttlMs, this.o.marginMs);
+    const { store, key, candidate } = this.options;
+    const fence = new Fence(this.ttlMs, this.options.marginMs);
     const sent = this.now();
     const lease = await store.grantLease(this.ttlMs / 1000);
     fence.acknowledged(sent);
@@ -154,9 +154,9 @@ export class Election {
   }
 
   private async lead(held: Leadership): Promise<void> {
-    const { candidate } = this.o;
+    const { candidate } = this.options;
     this.held = held;
-    this.o.onChange?.(`${candidate} leads in term ${held.term}`);
+    this.options.onChange?.(`${candidate} leads in term ${held.term}`);
     const { signal } = held.resign;
     try {
       while (held.holds(this.now())) {
@@ -165,7 +165,7 @@ export class Election {
       }
     } finally {
       this.held = undefined;
-      this.o.onChange?.(`${candidate} no longer leads (term ${held.term})`);
+      this.options.onChange?.(`${candidate} no longer leads (term ${held.term})`);
       await this.revoke(held.lease);
       held.end();
     }
@@ -183,9 +183,12 @@ export class Election {
     try {
       const left = fence.endsMs - sent;
       if (left <= 0) return false;
-      if (!(await within(left, "etcd", this.o.store.keepAlive(lease)))) return false;
+      if (!(await within(left, "etcd", this.options.store.keepAlive(lease)))) return false;
       // If the key was deleted, another peer leads.
-      if (isInDoubt && (await within(left, "etcd", this.o.store.get(this.o.key)))?.createRevision !== term)
+      if (
+        isInDoubt &&
+        (await within(left, "etcd", this.options.store.get(this.options.key)))?.createRevision !== term
+      )
         return false;
       this.isInDoubt = false;
       fence.acknowledged(sent);
@@ -198,13 +201,13 @@ export class Election {
 
   /** If this fails, the lease expires anyway. */
   private revoke(lease: string): Promise<void> {
-    return this.o.store.revokeLease(lease).catch(() => undefined);
+    return this.options.store.revokeLease(lease).catch(() => undefined);
   }
 
   /** Reports a problem only once until etcd answers again. While it starts, each member fails with a different message. */
   private report(what: string, error: unknown): void {
     const kind = error instanceof StoreFull ? error.name : what;
-    if (kind !== this.troubled) this.o.onChange?.(`${what}: ${messageOf(error)}`);
+    if (kind !== this.troubled) this.options.onChange?.(`${what}: ${messageOf(error)}`);
     this.troubled = kind;
   }
 

@@ -26,7 +26,7 @@ export class NewestLeads extends PeriodicTask<NewestLeadsOptions> {
   private settled: string | undefined;
 
   async tick(): Promise<void> {
-    const { self, peers, known } = this.o;
+    const { self, peers, known } = this.options;
     const { leader, jobs = new Map() } = known() ?? {};
     const peer = peers().find(({ name }) => name === leader?.peer);
     if (!leader || !peer || leader.peer === self || leader.term === this.settled) return;
@@ -37,7 +37,7 @@ export class NewestLeads extends PeriodicTask<NewestLeadsOptions> {
   }
 
   private async relieve(peer: PeerAddress, term: string): Promise<void> {
-    const { daemonOf, version: own, log } = this.o;
+    const { daemonOf, version: own, log } = this.options;
     const daemon = daemonOf(peer);
     const { version } = await daemon.version();
     if (!isNewer(own, version)) return void (this.settled = term);

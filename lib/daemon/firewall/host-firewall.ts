@@ -7,7 +7,7 @@ import { nft, NO_SUCH_TABLE } from "../../util/nft";
 import { PeerAddresses } from "../../util/peer-addresses";
 import { messageOf, until } from "../../util/wait";
 
-/** Several ticks of FirewallWatch. */
+/** Several ticks of FirewallReconciler. */
 const LOAD_MS = 20_000;
 
 export type Firewall = Pick<HostFirewall, "enforce" | "problem" | "untilEnforced" | "remove">;

@@ -1,6 +1,6 @@
 import type { FormProgress, FormRequest, FormStepProgress } from "../../api/wire";
 import { requireBackup } from "../../backups/check-target";
-import { type BackupStores, TEST_PATIENCE_MS } from "../../backups/stores";
+import { type BackupStores, TEST_RETRY_BUDGET_MS } from "../../backups/stores";
 import type { PeerIdentity } from "../../cluster/identity";
 import { secretsId } from "../../cluster/secrets";
 import type { ClusterSpec } from "../../cluster/spec";
@@ -41,7 +41,7 @@ export class Formation {
   private error: string | undefined;
   private running: { work: Promise<void>; abort: AbortController } | undefined;
 
-  constructor(private readonly o: FormationOptions) {}
+  constructor(private readonly options: FormationOptions) {}
 
   /**
    * Starts to form, or continues after a failure. Returns as soon as the request is on disk. Throws Conflict if the request doesn't fit the
@@ -51,21 +51,21 @@ export class Formation {
     const { spec, secrets: cluster, registryAuth, alertWebhookUrl, caKeyPem } = request;
     const digest = specDigest(spec);
     this.refuseOtherCluster(spec, digest);
-    if (this.o.state.current.state === "member") return this.progress();
+    if (this.options.state.current.state === "member") return this.progress();
     const stored = { of: secretsId(spec), cluster, registryAuth, alertWebhookUrl, caKeyPem };
     await this.refuseOtherSecrets(stored);
     this.redact(stored);
     await this.refuseMissingBackup(request);
-    await this.o.secrets.save(stored);
-    await this.o.state.change({ state: "forming", spec, specDigest: digest });
+    await this.options.secrets.save(stored);
+    await this.options.state.change({ state: "forming", spec, specDigest: digest });
     this.start(spec, digest, stored);
     return this.progress();
   }
 
   /** Continues what was under way when the daemon stopped. */
   async resume(): Promise<void> {
-    const { state, spec, specDigest: digest } = this.o.state.current;
-    const stored = await this.o.secrets.load();
+    const { state, spec, specDigest: digest } = this.options.state.current;
+    const stored = await this.options.secrets.load();
     if (stored) this.redact(stored);
     if (state !== "forming" || !spec || !digest) return;
     if (stored) return this.start(spec, digest, stored);
@@ -74,8 +74,8 @@ export class Formation {
   }
 
   progress(): FormProgress {
-    const { state, spec, specDigest: digest } = this.o.state.current;
-    const peer = this.o.identity.name;
+    const { state, spec, specDigest: digest } = this.options.state.current;
+    const peer = this.options.identity.name;
     if (state === "member" && spec) {
       const steps = this.steps.length > 0 ? this.steps : this.reports(spec, "done");
       return { peer, state: "done", specDigest: digest, steps };
@@ -98,8 +98,8 @@ export class Formation {
   }
 
   private refuseOtherCluster(spec: ClusterSpec, digest: string): void {
-    const { state, specDigest: known } = this.o.state.current;
-    refuseOtherPlace(spec, this.o.identity);
+    const { state, specDigest: known } = this.options.state.current;
+    refuseOtherPlace(spec, this.options.identity);
     if (state === "removed")
       throw new Conflict("this peer has been removed from its cluster: prepare it again first");
     if (state === "unjoined" || known === digest) return;
@@ -111,8 +111,8 @@ export class Formation {
 
   /** MinIO and Milvus may have started with the first secrets already. */
   private async refuseOtherSecrets(next: StoredSecrets): Promise<void> {
-    if (this.o.state.current.state !== "forming") return;
-    const before = await this.o.secrets.load();
+    if (this.options.state.current.state !== "forming") return;
+    const before = await this.options.secrets.load();
     if (before && JSON.stringify(sorted(before.cluster)) !== JSON.stringify(sorted(next.cluster)))
       throw new Conflict("this peer is forming the cluster with other credentials: tear it down first");
   }
@@ -121,12 +121,12 @@ export class Formation {
   private async refuseMissingBackup(request: FormRequest): Promise<void> {
     const { spec, secrets, restoreFrom: backup, allowUnencrypted } = request;
     if (backup === undefined) return;
-    const target = this.o.backups.target(spec, secrets, { patienceMs: TEST_PATIENCE_MS });
+    const target = this.options.backups.target(spec, secrets, { retryBudgetMs: TEST_RETRY_BUDGET_MS });
     await requireBackup(target, { backup, allowUnencrypted }, AbortSignal.timeout(LOOK_MS));
   }
 
   private redact({ cluster, registryAuth, next, alertWebhookUrl, caKeyPem }: StoredSecrets): void {
-    const { redactor } = this.o;
+    const { redactor } = this.options;
     redactor.learnCluster(cluster, registryAuth?.password);
     if (next) redactor.learnCluster(next.cluster);
     redactor.learn(alertWebhookUrl, caKeyPem);
@@ -150,17 +150,17 @@ export class Formation {
     this.outcome = "running";
     this.error = undefined;
     try {
-      const { identity, state } = this.o;
-      const adapters = this.o.adapters(spec);
+      const { identity, state } = this.options;
+      const adapters = this.options.adapters(spec);
       const context = { spec, specDigest: digest, secrets, registryAuth, identity, adapters, signal };
       for (const [i, step] of this.ownSteps(spec).entries()) await this.run(step, this.steps[i]!, context);
       const { generation } = (await committed(context))!.value;
       await state.change({ state: "member", spec, specDigest: digest, generation });
       this.outcome = "done";
-      this.o.onFormed?.();
+      this.options.onFormed?.();
     } catch (error) {
       this.outcome = "failed";
-      this.error = this.o.redactor.text(messageOf(error));
+      this.error = this.options.redactor.text(messageOf(error));
     }
   }
 
@@ -169,7 +169,7 @@ export class Formation {
     report: FormStepProgress,
     context: Omit<StepContext, "detail">,
   ): Promise<void> {
-    const { log, executors, redactor, identity } = this.o;
+    const { log, executors, redactor, identity } = this.options;
     const detail = (text: string): void => void (report.detail = redactor.text(text));
     report.state = "running";
     report.startedAt = new Date().toISOString();
@@ -190,7 +190,7 @@ export class Formation {
   }
 
   private ownSteps(spec: ClusterSpec): FormStep[] {
-    return formSteps(spec).filter((step) => step.peers.includes(this.o.identity.name));
+    return formSteps(spec).filter((step) => step.peers.includes(this.options.identity.name));
   }
 
   private reports(spec: ClusterSpec, state: FormStepProgress["state"]): FormStepProgress[] {

@@ -52,7 +52,7 @@ async function targetProblem(ctx: StepContext): Promise<string | undefined> {
   const { spec, secrets, adapters, identity, signal } = ctx;
   if (!spec.backups?.target) return undefined;
   try {
-    const target = adapters.backups.target(spec, secrets, { patienceMs: 0 });
+    const target = adapters.backups.target(spec, secrets, { retryBudgetMs: 0 });
     await probeTarget(target, identity.name, signal);
     return mayDiffer(spec) ? await otherShare(ctx, target) : undefined;
   } catch (error) {

@@ -34,7 +34,7 @@ const RELOADING = ["minio", "nginx"];
 export class OwnCertificates {
   private readonly listeners = new Set<() => void>();
 
-  constructor(private readonly o: CertificatesOptions) {}
+  constructor(private readonly options: CertificatesOptions) {}
 
   /** Calls back after each renewal of the peer's own certificate. Returns how to stop. */
   onRenewed(listener: () => void): () => void {
@@ -44,7 +44,7 @@ export class OwnCertificates {
 
   /** The certificates that exist, and the CA's (PEM). */
   async pems(): Promise<{ ca: string; peer: string; milvus?: string }> {
-    const { ca, cert } = this.o.config.tls;
+    const { ca, cert } = this.options.config.tls;
     const milvus = await readFile(this.milvus("crt"), "utf8").catch(() => undefined);
     return { ca, peer: cert, milvus };
   }
@@ -60,7 +60,7 @@ export class OwnCertificates {
   async requests(): Promise<CertificateRequests> {
     const { isDue, opensEtcd, requestCertFor } = await import("../../pki/index.js");
     const { ca, peer, milvus = peer } = await this.pems();
-    const { csrPem } = await requestCertFor(this.o.config.tls.key);
+    const { csrPem } = await requestCertFor(this.options.config.tls.key);
     const { csrPem: milvusCsrPem } = await requestCertFor(await this.milvusKey());
     const renews = (await this.caKey()) !== undefined;
     const inEtcd = opensEtcd(peer);
@@ -89,7 +89,7 @@ export class OwnCertificates {
     const [due, keyPem] = [await this.dueHere(), await this.caKey()];
     if (keyPem === undefined || milvus === undefined) return;
     const ca = { certPem, keyPem };
-    const { identity, tls } = this.o.config;
+    const { identity, tls } = this.options.config;
     const { csrPem } = await requestCertFor(tls.key);
     await this.install({
       certPem: all || due.peer ? await issuePeerCertFor(csrPem, ca, identity) : peer,
@@ -98,7 +98,7 @@ export class OwnCertificates {
   }
 
   private caKey(): Promise<string | undefined> {
-    return this.o.secrets.caKey(this.o.config.tls.ca);
+    return this.options.secrets.caKey(this.options.config.tls.ca);
   }
 
   private async dueHere(): Promise<{ peer: boolean; milvus: boolean }> {
@@ -112,7 +112,7 @@ export class OwnCertificates {
 
   /** Installs renewed certificates without restarting anything. Throws BadRequest if they can't replace the present ones. */
   async install({ certPem, milvusCertPem }: RenewedCertificates): Promise<void> {
-    const { tls } = this.o.config;
+    const { tls } = this.options.config;
     const { peer, milvus } = await this.pems();
     const problem = problemOf(certPem, tls.ca, tls.key, peer);
     if (problem) throw new BadRequest(`certPem: ${problem}; nothing was changed`);
@@ -120,7 +120,7 @@ export class OwnCertificates {
     if (milvusProblem) throw new BadRequest(`milvusCertPem: ${milvusProblem}; nothing was changed`);
     if (milvusCertPem !== milvus) await this.replaceMilvus(milvusCertPem, milvus);
     if (certPem !== peer) await this.replaceOwn(certPem);
-    this.o.onChange(`certificates were renewed, and expire on ${(await this.end()).toISOString()}`);
+    this.options.onChange(`certificates were renewed, and expire on ${(await this.end()).toISOString()}`);
   }
 
   private async replaceMilvus(pem: string, before: string | undefined): Promise<void> {
@@ -130,18 +130,20 @@ export class OwnCertificates {
   }
 
   private async replaceOwn(pem: string): Promise<void> {
-    const { tls, configDir } = this.o.config;
+    const { tls, configDir } = this.options.config;
     await writeInPlace(join(configDir, "tls", "peer.crt"), pem);
     tls.cert = pem;
     for (const listener of this.listeners) listener();
-    const running = (await this.o.docker.compose.containers()).filter(({ health }) => health !== "stopped");
+    const running = (await this.options.docker.compose.containers()).filter(
+      ({ health }) => health !== "stopped",
+    );
     for (const { service } of running)
-      if (RELOADING.includes(service)) await this.o.docker.components.signal(service, "SIGHUP");
+      if (RELOADING.includes(service)) await this.options.docker.components.signal(service, "SIGHUP");
   }
 
   /** Certificates that must be renewed, and roles of Milvus that still use a certificate which was renewed. */
   async drift(spec: ClusterSpec, containers: readonly ContainerState[]): Promise<Drift[]> {
-    const { name: peer } = this.o.config.identity;
+    const { name: peer } = this.options.config.identity;
     const { due, end } = await this.requests();
     if (due) return [certificatesEnding(peer, end)];
     if (await this.lastsWithoutRestart()) return [];
@@ -177,7 +179,7 @@ export class OwnCertificates {
   }
 
   private milvus(kind: string): string {
-    return join(this.o.config.configDir, "milvus-tls", `milvus.${kind}`);
+    return join(this.options.config.configDir, "milvus-tls", `milvus.${kind}`);
   }
 }
 

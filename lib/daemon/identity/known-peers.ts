@@ -18,21 +18,21 @@ export interface KnownPeersOptions {
 
 /** Knows which certificates belong to the cluster's peers. The daemons refuse those of VMs that were removed or replaced. */
 export class KnownPeers {
-  private readonly latest = new Cached(async () => this.o.records()?.read());
+  private readonly latest = new Cached(async () => this.options.records()?.read());
 
-  constructor(private readonly o: KnownPeersOptions) {}
+  constructor(private readonly options: KnownPeersOptions) {}
 
   /** Asks etcd before it refuses anybody, because this daemon's cache may be behind. */
   async isMember(certificate: X509Certificate): Promise<boolean> {
-    if (this.isKnown(certificate, this.o.records()?.cached)) return true;
+    if (this.isKnown(certificate, this.options.records()?.cached)) return true;
     const latest = await this.latest.get().catch(() => undefined);
     return latest !== undefined && this.isKnown(certificate, latest);
   }
 
   private isKnown(certificate: X509Certificate, found: Snapshot | undefined): boolean {
     const key = keySha256(certificate);
-    if (key === keySha256(new X509Certificate(this.o.own()))) return true;
-    const { state, spec } = this.o.state();
+    if (key === keySha256(new X509Certificate(this.options.own()))) return true;
+    const { state, spec } = this.options.state();
     // A VM that is about to join, or has just left, doesn't know the peers.
     if (state !== "member" && state !== "forming") return true;
     const name = peerNameIn(certificate);

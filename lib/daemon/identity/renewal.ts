@@ -29,37 +29,37 @@ export class Renewal extends PeriodicTask<RenewalOptions> {
   /** After months without power, before anything else: without a valid certificate there is no etcd. Never rejects. */
   async renewRefused(): Promise<boolean> {
     return this.tried(async () => {
-      const isRefused = await this.o.certificates.isRefused();
-      if (isRefused) await this.o.certificates.renew();
+      const isRefused = await this.options.certificates.isRefused();
+      if (isRefused) await this.options.certificates.renew();
       return isRefused;
     });
   }
 
   async tick(): Promise<void> {
     if (await this.renewRefused()) return;
-    const known = this.o.known();
+    const known = this.options.known();
     const isBusy = [...(known?.jobs.values() ?? [])].some(({ value }) => !hasEnded(value));
-    const isTurn = this.o.isTurn ?? (() => Math.random() < 1 / 60);
+    const isTurn = this.options.isTurn ?? (() => Math.random() < 1 / 60);
     if (isBusy || known?.paused || !isTurn()) return;
     await this.tried(async () => {
-      if (await this.o.certificates.isDue()) await this.o.certificates.renew();
-      else if (this.o.leads() && known?.spec && !known.change && !known.stopped)
+      if (await this.options.certificates.isDue()) await this.options.certificates.renew();
+      else if (this.options.leads() && known?.spec && !known.change && !known.stopped)
         await this.restartRoles(known.spec.value.spec);
       return true;
     });
   }
 
   private async restartRoles(spec: ClusterSpec): Promise<void> {
-    const { found } = await this.o.drift();
+    const { found } = await this.options.drift();
     const drift = found.filter(({ kind, name }) => kind === "certificate" && name !== CERTIFICATES);
     if (drift.length === 0) return;
-    await this.o.submit({ type: "converge", params: { from: spec, to: spec, drift } });
-    this.o.log.info("restarting Milvus' roles, because the certificates that they use expire soon");
+    await this.options.submit({ type: "converge", params: { from: spec, to: spec, drift } });
+    this.options.log.info("restarting Milvus' roles, because the certificates that they use expire soon");
   }
 
   private async tried(work: () => Promise<boolean>): Promise<boolean> {
     return work().catch((error: unknown) => {
-      this.o.log.warn(`can't renew certificates now, and will try again: ${messageOf(error)}`);
+      this.options.log.warn(`can't renew certificates now, and will try again: ${messageOf(error)}`);
       return false;
     });
   }

@@ -46,11 +46,11 @@ export class RevokedCertificates extends PeriodicTask<RevokedCertificatesOptions
   /** The same for the revocation list. */
   private listed: string | undefined;
   private readonly warn = withoutRepeats((problem) =>
-    this.o.log.warn(`etcd's revocation list can't be kept up to date: ${problem}`),
+    this.options.log.warn(`etcd's revocation list can't be kept up to date: ${problem}`),
   );
 
   async tick(): Promise<void> {
-    const { config, records, leads } = this.o;
+    const { config, records, leads } = this.options;
     const { cached } = records;
     try {
       await this.keepList(join(config.configDir, "tls", "revoked.crl"), cached && revokedSerials(cached));
@@ -74,8 +74,8 @@ export class RevokedCertificates extends PeriodicTask<RevokedCertificatesOptions
 
   private async recordOwn(known: Snapshot): Promise<void> {
     const { serialOf } = await import("../../pki/index.js");
-    const { config, instance, keys, store } = this.o;
-    const { peer, milvus } = await this.o.certificates.pems();
+    const { config, instance, keys, store } = this.options;
+    const { peer, milvus } = await this.options.certificates.pems();
     const found = [known, peer, milvus];
     if (found.every((part, i) => part === this.compared[i])) return;
     const own = new X509Certificate(peer);
@@ -100,7 +100,7 @@ export class RevokedCertificates extends PeriodicTask<RevokedCertificatesOptions
   private async forgetExpired({ certificates }: Snapshot): Promise<void> {
     const expired = [...certificates].filter(([, { value }]) => Date.parse(value.end) + KEPT_MS < Date.now());
     if (expired.length === 0) return;
-    const { keys, records } = this.o;
+    const { keys, records } = this.options;
     const changes = expired.map(([serial]) => ({ key: keys.certificate(serial), value: undefined }));
     await records.commit(changes.slice(0, BATCH));
   }

@@ -24,8 +24,8 @@ export class TokenInForce {
   private onDisk: string;
   private readonly writes = new Serial();
 
-  constructor(private readonly o: TokenOptions) {
-    this.onDisk = o.config.identity.tokenSha256;
+  constructor(private readonly options: TokenOptions) {
+    this.onDisk = options.config.identity.tokenSha256;
     this.record = { generation: 0, sha256: this.onDisk };
   }
 
@@ -44,14 +44,14 @@ export class TokenInForce {
     try {
       await this.see(await within(ms, "the token in force", records.read()));
     } catch (error) {
-      this.o.onChange(`uses the token of its identity file until etcd answers: ${messageOf(error)}`);
+      this.options.onChange(`uses the token of its identity file until etcd answers: ${messageOf(error)}`);
     }
   }
 
   /** Uses every token that the daemons agree on from now on. Returns how to stop. */
   follow(records: Pick<Records, "onChange">): () => void {
     return records.onChange((snapshot) => {
-      this.see(snapshot).catch((error: unknown) => this.o.onChange(messageOf(error)));
+      this.see(snapshot).catch((error: unknown) => this.options.onChange(messageOf(error)));
     });
   }
 
@@ -62,19 +62,19 @@ export class TokenInForce {
   async adopt(record: TokenRecord): Promise<void> {
     if (record.generation > this.record.generation) {
       this.record = record;
-      this.o.onChange(`accepts token generation ${record.generation} from now on, and no earlier one`);
+      this.options.onChange(`accepts token generation ${record.generation} from now on, and no earlier one`);
     }
-    await this.writes.run(() => this.persist());
+    await this.writes.run(() => this.retryTransient());
   }
 
   private async see({ token }: Snapshot): Promise<void> {
     if (token) await this.adopt(token.value);
   }
 
-  private async persist(): Promise<void> {
+  private async retryTransient(): Promise<void> {
     const { sha256 } = this.record;
     if (this.onDisk === sha256) return;
-    const { identity, configDir } = this.o.config;
+    const { identity, configDir } = this.options.config;
     const changed: PeerIdentity = { ...identity, tokenSha256: sha256 };
     const path = join(configDir, "identity.json");
     try {

@@ -16,7 +16,7 @@ const BEGIN_MS = 20_000;
 /** Added for each further peer, so that peers that stop waiting don't all begin at once. */
 const TURN_MS = 3_000;
 /** How long to wait without progress: the other peer may be packing a large image. */
-const PATIENCE_MS = 90_000;
+const STALL_TIMEOUT_MS = 90_000;
 /** No bytes arrive while a large image is packed there or unpacked here. */
 const STALL_MS = 180_000;
 const REPORT_EVERY_BYTES = 8 << 20;
@@ -26,8 +26,8 @@ export interface ImageCopiesOptions extends Pick<DaemonConfig, "identity" | "tls
   readonly archives: ImageArchives;
   /** @default BEGIN_MS */
   readonly beginMs?: number;
-  /** @default PATIENCE_MS */
-  readonly patienceMs?: number;
+  /** @default STALL_TIMEOUT_MS */
+  readonly stallTimeoutMs?: number;
 }
 
 export interface CopyOptions {
@@ -39,11 +39,11 @@ export interface CopyOptions {
 
 /** Images that peers copy from each other, so that each image is pulled only once. */
 export class ImageCopies {
-  constructor(private readonly o: ImageCopiesOptions) {}
+  constructor(private readonly options: ImageCopiesOptions) {}
 
   /** Tells the other peers how far this one is with getting an image; undefined once it has stopped. */
   coming(reference: string, at: string | undefined): void {
-    this.o.offer.coming(reference, at);
+    this.options.offer.coming(reference, at);
   }
 
   /**
@@ -53,8 +53,8 @@ export class ImageCopies {
   async copy(reference: string, asked: CopyOptions): Promise<boolean> {
     // An archive doesn't keep an image's digest, so Docker wouldn't find the copy by this reference.
     if (reference.includes("@")) return false;
-    const search = new Search(reference, this.o, asked);
-    const deadlineMs = this.o.patienceMs ?? PATIENCE_MS;
+    const search = new Search(reference, this.options, asked);
+    const deadlineMs = this.options.stallTimeoutMs ?? STALL_TIMEOUT_MS;
     try {
       await until(() => search.look(), {
         what: "from another peer",
@@ -84,11 +84,11 @@ class Search {
 
   constructor(
     private readonly reference: string,
-    private readonly o: ImageCopiesOptions,
+    private readonly options: ImageCopiesOptions,
     private readonly asked: CopyOptions,
   ) {
     const isNear = isFromNear(reference);
-    this.before = isNear ? [] : pullersBefore(o.identity.name, reference, asked.spec);
+    this.before = isNear ? [] : pullersBefore(options.identity.name, reference, asked.spec);
   }
 
   /** What this peer waits for; undefined once the image is here, or when no other peer has it or is getting it. */
@@ -104,16 +104,16 @@ class Search {
   private isAwaited({ state, peer }: Answer): boolean {
     if (state === "busy") return true;
     const turn = this.before.indexOf(peer.name);
-    const beginMs = (this.o.beginMs ?? BEGIN_MS) + turn * TURN_MS;
+    const beginMs = (this.options.beginMs ?? BEGIN_MS) + turn * TURN_MS;
     return turn >= 0 && (state === "coming" || performance.now() - this.begun < beginMs);
   }
 
   /** Answers of the other peers, without those that are down or run a release that can't answer this. */
   private async askAll(): Promise<Answer[]> {
     const { spec, signal } = this.asked;
-    const others = after(spec.peers, this.o.identity.name).filter(({ name }) => !this.failed.has(name));
+    const others = after(spec.peers, this.options.identity.name).filter(({ name }) => !this.failed.has(name));
     const answers = others.map(async (peer): Promise<Answer[]> => {
-      const client = peerClient(peer, spec.ports.daemon, this.o.tls, ASK_MS);
+      const client = peerClient(peer, spec.ports.daemon, this.options.tls, ASK_MS);
       return client.images.look(this.reference).then(
         (reply) => [{ ...reply, peer }],
         () => [],
@@ -138,7 +138,7 @@ class Search {
 
   private async receive(peer: PeerSpec, bytes: number): Promise<void> {
     const { reference } = this;
-    const { archives, tls } = this.o;
+    const { archives, tls } = this.options;
     const { spec, signal: outer, tell } = this.asked;
     await this.mustHaveRoom(peer, bytes);
     const client = peerClient(peer, spec.ports.daemon, tls, ASK_MS);
@@ -165,7 +165,7 @@ class Search {
   }
 
   private async mustHaveRoom({ name }: PeerSpec, bytes: number): Promise<void> {
-    const { archives } = this.o;
+    const { archives } = this.options;
     const [free, needed] = await Promise.all([archives.freeBytes(), archives.bytesToLoad(bytes)]);
     if (free >= needed) return;
     throw new Error(

@@ -70,11 +70,11 @@ export class JobEngine {
   private unsubscribe: (() => void) | undefined;
   private loop: Promise<void> | undefined;
 
-  constructor(private readonly o: JobEngineOptions) {}
+  constructor(private readonly options: JobEngineOptions) {}
 
   start(): void {
     if (this.loop) return;
-    this.unsubscribe = this.o.records.onChange(this.notifier.notify);
+    this.unsubscribe = this.options.records.onChange(this.notifier.notify);
     this.guardTerm();
     this.loop = this.run();
   }
@@ -88,19 +88,19 @@ export class JobEngine {
     this.notifier.notify();
     const ended = Promise.all([this.loop, this.sweeping, ...[...this.active.values()].map((a) => a.done)]);
     await within(STOP_MS, "jobs", ended).catch(() =>
-      this.o.log.warn(`steps did not stop within ${STOP_MS} ms: ${[...this.active.keys()].join(", ")}`),
+      this.options.log.warn(`steps did not stop within ${STOP_MS} ms: ${[...this.active.keys()].join(", ")}`),
     );
     // A step that ignores its signal hasn't crashed the daemon.
-    await Promise.all([...this.active].map(([id, { term }]) => this.o.markers.clear(id, term)));
+    await Promise.all([...this.active].map(([id, { term }]) => this.options.markers.clear(id, term)));
   }
 
   /** Throws BadJob, Conflict (the idempotency key is taken), TooManyJobs or NotLeader. */
   async submit(request: JobRequest): Promise<Submitted> {
-    const { records, types } = this.o;
+    const { records, types } = this.options;
     this.leading();
     const snapshot = records.cached ?? (await records.read());
     const spec = this.specOf(snapshot);
-    const submitted = await submitJob(this.o, types, request, { snapshot, spec, nowMs: this.nowMs() });
+    const submitted = await submitJob(this.options, types, request, { snapshot, spec, nowMs: this.nowMs() });
     this.refresh();
     return submitted;
   }
@@ -121,7 +121,7 @@ export class JobEngine {
   }
 
   private async cancelInEtcd(id: string): Promise<Job> {
-    const stored = (await this.o.records.read()).jobs.get(id);
+    const stored = (await this.options.records.read()).jobs.get(id);
     if (!stored)
       throw new NotFound(`there is no job "${id}": ended jobs are deleted after their retention time`);
     const { value: job, modRevision } = stored;
@@ -129,7 +129,7 @@ export class JobEngine {
     if (hasEnded(job)) throw new Conflict(`job ${id} has ended already: ${job.state}`);
     const ended = { state: "cancelled" as const, endedAt: new Date(this.nowMs()).toISOString() };
     const next = { ...job, cancelRequested: true, ...(job.state === "queued" ? ended : {}) };
-    return (await writeJob(this.o, next, modRevision)).value;
+    return (await writeJob(this.options, next, modRevision)).value;
   }
 
   private async run(): Promise<void> {
@@ -141,18 +141,18 @@ export class JobEngine {
       } catch (error) {
         this.report(messageOf(error));
       }
-      await this.notifier.wait(this.problem === undefined ? LOOK_MS : (this.o.tickMs ?? 200) * 5);
+      await this.notifier.wait(this.problem === undefined ? LOOK_MS : (this.options.tickMs ?? 200) * 5);
     }
   }
 
   /** Runs beside the loop, which may be waiting for etcd: a former leader must stop its jobs in time. */
   private guardTerm(): void {
     const check = (): void => (this.watchTerm(), this.guardTerm());
-    this.guard = setTimeout(check, (this.o.tickMs ?? 200) * (this.active.size > 0 ? 1 : 5));
+    this.guard = setTimeout(check, (this.options.tickMs ?? 200) * (this.active.size > 0 ? 1 : 5));
   }
 
   private watchTerm(): void {
-    const term = this.stopping.signal.aborted ? undefined : this.o.term();
+    const term = this.stopping.signal.aborted ? undefined : this.options.term();
     if (term === this.term) return;
     this.leaveAll(`term ${this.term} has ended`);
     this.term = term;
@@ -168,10 +168,10 @@ export class JobEngine {
 
   private async startDue(term: string): Promise<void> {
     const snapshot = await this.snapshot();
-    const due = dueJobs(snapshot, this.o.types, this.active);
+    const due = dueJobs(snapshot, this.options.types, this.active);
     if (due.length > 0) {
-      const environment = await this.o.environment(this.specOf(snapshot));
-      if (this.o.term() !== term || this.stopping.signal.aborted) return;
+      const environment = await this.options.environment(this.specOf(snapshot));
+      if (this.options.term() !== term || this.stopping.signal.aborted) return;
       for (const stored of due) this.runJob(stored, term, snapshot, environment);
     }
     this.sweep(snapshot, term);
@@ -179,10 +179,10 @@ export class JobEngine {
 
   /** Uses the cache once it has everything from before this term began, or our last job ended. */
   private async snapshot(): Promise<Snapshot> {
-    const { cached } = this.o.records;
+    const { cached } = this.options.records;
     if (cached && this.seen !== undefined && BigInt(cached.revision) >= this.seen) return cached;
     this.seen = 0n;
-    const read = await this.o.records.read().catch((error: unknown) => {
+    const read = await this.options.records.read().catch((error: unknown) => {
       this.seen = undefined;
       throw error;
     });
@@ -198,12 +198,12 @@ export class JobEngine {
     environment: JobEnvironment,
   ): void {
     const { id } = stored.value;
-    const { peer, types, markers, heartbeatMs = 3_000 } = this.o;
+    const { peer, types, markers, heartbeatMs = 3_000 } = this.options;
     const type = types.get(stored.value.type);
-    const records = inTerm(this.o.records, term, this.o.term);
+    const records = inTerm(this.options.records, term, this.options.term);
     const owner = { peer, term };
     const runner = new Runner(stored, type, {
-      ...this.o,
+      ...this.options,
       records,
       owner,
       spec: this.specOf(snapshot),
@@ -229,37 +229,40 @@ export class JobEngine {
   /** Runs beside the loop, because no job should wait until a thousand logs are deleted. */
   private sweep(snapshot: Snapshot, term: string): void {
     const isSteady = this.clock.steadyForMs() >= SWEEP_MS;
-    if (!isSteady || this.sweeping || performance.now() - this.sweptMs < (this.o.sweepMs ?? SWEEP_MS)) return;
+    if (!isSteady || this.sweeping || performance.now() - this.sweptMs < (this.options.sweepMs ?? SWEEP_MS))
+      return;
     this.sweptMs = performance.now();
     const days = this.specOf(snapshot).control.jobRetentionDays;
     const leads = (): boolean => this.term === term;
-    this.sweeping = sweepJobs(this.o, snapshot, { days, nowMs: this.nowMs(), goOn: leads })
+    this.sweeping = sweepJobs(this.options, snapshot, { days, nowMs: this.nowMs(), goOn: leads })
       .then(
-        (n) => n > 0 && this.o.log.info({ deleted: n, days }, `deleted ${n} jobs older than ${days} days`),
+        (n) =>
+          n > 0 && this.options.log.info({ deleted: n, days }, `deleted ${n} jobs older than ${days} days`),
       )
-      .catch((error: unknown) => this.o.log.warn(`can't delete old jobs: ${messageOf(error)}`))
+      .catch((error: unknown) => this.options.log.warn(`can't delete old jobs: ${messageOf(error)}`))
       .finally(() => (this.sweeping = undefined));
   }
 
   private leading(): void {
-    if (this.o.term() === undefined) throw new NotLeader(`${this.o.peer} does not lead: ask the leader`);
+    if (this.options.term() === undefined)
+      throw new NotLeader(`${this.options.peer} does not lead: ask the leader`);
   }
 
   /** Throws Conflict if this release can't read the current spec, instead of using an older one. */
   private specOf(snapshot: Snapshot): ClusterSpec {
-    if (!snapshot.hasNewerSpec) return snapshot.spec?.value.spec ?? this.o.spec();
+    if (!snapshot.hasNewerSpec) return snapshot.spec?.value.spec ?? this.options.spec();
     throw new Conflict(
-      `${this.o.peer} can't read the current spec, which a newer release has recorded: apply again, so that this peer gets that release`,
+      `${this.options.peer} can't read the current spec, which a newer release has recorded: apply again, so that this peer gets that release`,
     );
   }
 
   private nowMs(): number {
-    return (this.o.clock ?? Date.now)();
+    return (this.options.clock ?? Date.now)();
   }
 
   /** The same problem is logged once. */
   private report(problem: string): void {
-    if (problem !== this.problem) this.o.log.warn(`can't run jobs: ${problem}`);
+    if (problem !== this.problem) this.options.log.warn(`can't run jobs: ${problem}`);
     this.problem = problem;
   }
 }

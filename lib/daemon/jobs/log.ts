@@ -4,7 +4,7 @@ import type { Log } from "../../util/log";
 import { Serial } from "../../util/serial";
 import { Changed, type Records } from "../store/records";
 import { Notifier } from "./notifier";
-import { hasEnded, persist, type JobStore } from "./record";
+import { hasEnded, retryTransient, type JobStore } from "./record";
 
 interface JobLogOptions extends JobStore {
   readonly jobId: string;
@@ -31,8 +31,8 @@ export class JobLog {
   private last: number | undefined;
   private taken = 0;
 
-  constructor(private readonly o: JobLogOptions) {
-    this.maxLines = o.maxLines ?? MAX_LINES;
+  constructor(private readonly options: JobLogOptions) {
+    this.maxLines = options.maxLines ?? MAX_LINES;
   }
 
   append(text: string, level: JobLogLine["level"] = "info"): void {
@@ -58,10 +58,10 @@ export class JobLog {
   }
 
   private async writeAll(): Promise<void> {
-    const { log, signal, jobId } = this.o;
+    const { log, signal, jobId } = this.options;
     const onProblem = (problem: string): void =>
       log.warn({ job: jobId }, `cannot write the log of job ${jobId}: ${problem}`);
-    while (this.waiting.length > 0) await persist(() => this.writeBatch(), { signal, onProblem });
+    while (this.waiting.length > 0) await retryTransient(() => this.writeBatch(), { signal, onProblem });
   }
 
   private async writeBatch(): Promise<void> {
@@ -75,7 +75,7 @@ export class JobLog {
 
   /** Returns the number of the last line in etcd. */
   private async commit(batch: readonly JobLogLine[]): Promise<number> {
-    const { records, keys, jobId } = this.o;
+    const { records, keys, jobId } = this.options;
     try {
       await records.commit(
         batch.map((line) => ({ key: keys.jobLogLine(jobId, line.seq), value: line, expected: "0" })),
@@ -99,7 +99,7 @@ export class JobLog {
   }
 
   private async lastInEtcd(): Promise<number> {
-    return (await this.o.records.jobLog(this.o.jobId, 0)).at(-1)?.seq ?? 0;
+    return (await this.options.records.jobLog(this.options.jobId, 0)).at(-1)?.seq ?? 0;
   }
 }
 

@@ -35,7 +35,7 @@ export class JobRecord {
 
   constructor(
     stored: Versioned<Job>,
-    private readonly o: JobRecordOptions,
+    private readonly options: JobRecordOptions,
   ) {
     this.value = stored.value;
     this.modRevision = stored.modRevision;
@@ -59,7 +59,7 @@ export class JobRecord {
 
   /** Writes noted changes once a second, and otherwise a heartbeat. */
   startBeating(): void {
-    const everyMs = Math.min(1_000, this.o.heartbeatMs / 2);
+    const everyMs = Math.min(1_000, this.options.heartbeatMs / 2);
     this.beating ??= setInterval(() => void this.beat().catch(() => undefined), everyMs);
   }
 
@@ -68,7 +68,7 @@ export class JobRecord {
   }
 
   private async beat(): Promise<void> {
-    const due = performance.now() - this.writtenMs >= this.o.heartbeatMs;
+    const due = performance.now() - this.writtenMs >= this.options.heartbeatMs;
     if (!this.noted && !due) return;
     // Counts from before the write, so that heartbeats don't pile up while etcd is slow.
     this.writtenMs = performance.now();
@@ -77,13 +77,16 @@ export class JobRecord {
   }
 
   private async write(): Promise<void> {
-    const { log, signal, onLost } = this.o;
+    const { log, signal, onLost } = this.options;
     this.noted = false;
     const next = (this.value = { ...this.value, heartbeatAt: new Date().toISOString() });
     const onProblem = (problem: string): void =>
       log.warn({ job: next.id }, `cannot write job ${next.id}: ${problem}`);
     try {
-      const written = await persist(() => writeJob(this.o, next, this.modRevision), { signal, onProblem });
+      const written = await retryTransient(() => writeJob(this.options, next, this.modRevision), {
+        signal,
+        onProblem,
+      });
       this.modRevision = written.modRevision;
       this.writtenMs = performance.now();
     } catch (error) {
@@ -120,7 +123,7 @@ const RETRY_MS = 250;
  * Repeats a write until etcd takes it. Ends with Changed or NotLeader, which another try would not change, or when the signal fires. A leader
  * without etcd loses its leadership soon, so there is no other deadline.
  */
-export async function persist<T>(
+export async function retryTransient<T>(
   write: () => Promise<T>,
   o: { signal: AbortSignal; onProblem: (sentence: string) => void },
 ): Promise<T> {

@@ -53,12 +53,12 @@ export class Runner {
   constructor(
     stored: Versioned<Job>,
     private readonly type: JobType | undefined,
-    private readonly o: RunnerOptions,
+    private readonly options: RunnerOptions,
   ) {
     const { signal } = this.left;
     const onLost = (error: Error): void => this.leave(messageOf(error));
-    this.record = new JobRecord(stored, { ...o, signal, onLost });
-    this.jobLog = new JobLog({ ...o, signal, jobId: stored.value.id });
+    this.record = new JobRecord(stored, { ...options, signal, onLost });
+    this.jobLog = new JobLog({ ...options, signal, jobId: stored.value.id });
   }
 
   /** Resolves when nothing of the job runs here any more. Never rejects. */
@@ -69,9 +69,9 @@ export class Runner {
       this.record.startBeating();
       await this.end(await this.cleanUp(await this.outcome()));
     } catch (error) {
-      this.o.log.warn(
+      this.options.log.warn(
         { job: id },
-        `${this.o.owner.peer} leaves job ${id} to the next leader: ${messageOf(error)}`,
+        `${this.options.owner.peer} leaves job ${id} to the next leader: ${messageOf(error)}`,
       );
     } finally {
       this.record.stopBeating();
@@ -107,7 +107,7 @@ export class Runner {
   }
 
   private async claim(): Promise<void> {
-    const { owner } = this.o;
+    const { owner } = this.options;
     const { attempts, startedAt, owner: before, id } = this.record.job;
     await this.record.save({
       state: "running",
@@ -120,7 +120,7 @@ export class Runner {
     const sentence = before
       ? `${owner.peer} (term ${owner.term}) takes over from ${before.peer} (term ${before.term})`
       : `${owner.peer} (term ${owner.term}) begins`;
-    this.o.log.info({ job: id, type: this.record.job.type }, `job ${id}: ${sentence}`);
+    this.options.log.info({ job: id, type: this.record.job.type }, `job ${id}: ${sentence}`);
     this.append(sentence);
   }
 
@@ -141,7 +141,7 @@ export class Runner {
     if (!this.type?.cleanUp) return outcome;
     try {
       // One crash more than the steps may have means that the cleanup itself crashes.
-      if (this.o.daemonCrashes.length > MAX_CRASHES)
+      if (this.options.daemonCrashes.length > MAX_CRASHES)
         throw new Error("skipped, because it crashes the daemon. Run the job again to remove what is left");
       const ctx = this.context(this.record.job.params, this.left.signal);
       await this.type.cleanUp({ ...ctx, safePoint: () => undefined });
@@ -161,18 +161,18 @@ export class Runner {
     // The log must be complete before others see that the job has ended.
     await this.jobLog.flush();
     await this.record.save({ ...outcome, detail: undefined, endedAt: now() });
-    this.o.log.info({ job: id, type }, `job ${id}: ${outcome.state}${why}`);
+    this.options.log.info({ job: id, type }, `job ${id}: ${outcome.state}${why}`);
   }
 
   private async runSteps(): Promise<void> {
     const { type } = this.record.job;
     if (!this.type) {
-      throw new Error(`this version (on ${this.o.owner.peer}) knows no job type "${type}"`);
+      throw new Error(`this version (on ${this.options.owner.peer}) knows no job type "${type}"`);
     }
     // Before any code of the job runs: planning its steps may be what crashes.
     this.failIfCrashLooping();
     const params = parseParams(this.type, this.record.job.params);
-    const steps = this.type.steps(params, this.o.spec);
+    const steps = this.type.steps(params, this.options.spec);
     await this.record.save({ steps: reportsFor(steps, this.record.job.steps) });
     for (const [i, step] of steps.entries()) {
       this.safePoint();
@@ -206,7 +206,7 @@ export class Runner {
         return await step.run(ctx);
       } catch (error) {
         if (!(error instanceof WorkerCrashed)) throw error;
-        const reason = this.clean(`${this.o.owner.peer}: ${error.message}`);
+        const reason = this.clean(`${this.options.owner.peer}: ${error.message}`);
         this.append(reason, "warn");
         await this.record.save({ workerCrashes: [...(this.record.job.workerCrashes ?? []), reason] });
       }
@@ -217,10 +217,10 @@ export class Runner {
 
   private failIfCrashLooping(): void {
     const { id, type, workerCrashes = [] } = this.record.job;
-    const crashes = [...this.o.daemonCrashes, ...workerCrashes];
+    const crashes = [...this.options.daemonCrashes, ...workerCrashes];
     if (crashes.length < MAX_CRASHES) return;
     const reason = [...new Set(crashes)].join("; ");
-    this.o.alerts.raise(jobCrashed({ job: id, type, crashes: crashes.length, reason }));
+    this.options.alerts.raise(jobCrashed({ job: id, type, crashes: crashes.length, reason }));
     throw new Error(`the job crashed its process ${crashes.length} times and is not retried: ${reason}`);
   }
 
@@ -256,7 +256,7 @@ export class Runner {
 
   private context(params: unknown, signal = this.stop.signal): JobContext {
     const { record } = this;
-    const { spec, records, environment } = this.o;
+    const { spec, records, environment } = this.options;
     return {
       ...environment,
       tasks: tasksUntil(signal, environment.tasks),
@@ -282,7 +282,9 @@ export class Runner {
   }
 
   private setResult(members: Record<string, unknown>): Promise<void> {
-    return this.record.save({ result: { ...this.record.job.result, ...this.o.redactor.json(members) } });
+    return this.record.save({
+      result: { ...this.record.job.result, ...this.options.redactor.json(members) },
+    });
   }
 
   private safePoint(): void {
@@ -295,7 +297,7 @@ export class Runner {
   }
 
   private clean(text: string): string {
-    return this.o.redactor.text(text);
+    return this.options.redactor.text(text);
   }
 }
 

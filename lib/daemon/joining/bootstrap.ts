@@ -50,12 +50,12 @@ export class Bootstrap {
   private status: string | undefined;
 
   private constructor(
-    private readonly o: BootstrapOptions,
+    private readonly options: BootstrapOptions,
     private cluster: PendingCluster,
   ) {
     const { secrets, registryAuth, alertWebhookUrl, caKeyPem } = cluster;
-    o.redactor.learnCluster(secrets, registryAuth?.password);
-    o.redactor.learn(alertWebhookUrl, caKeyPem);
+    options.redactor.learnCluster(secrets, registryAuth?.password);
+    options.redactor.learn(alertWebhookUrl, caKeyPem);
   }
 
   /** Returns undefined if no cluster waits for its peers here. */
@@ -84,7 +84,7 @@ export class Bootstrap {
     const { spec, problems } = compileAhead(template, expected, peers);
     if (!spec) throw new Error(problems.map((p) => p.message).join("; "));
     const next = spec.peers.find((p) => !peers.some((joined) => joined.name === p.name)) ?? spec.peers[0]!;
-    return termsOf(this.o.identity, spec, next.name, peers);
+    return termsOf(this.options.identity, spec, next.name, peers);
   }
 
   /** Handles one request at a time. Throws Conflict if the VM may not join, and BadRequest for an invalid request. */
@@ -96,7 +96,7 @@ export class Bootstrap {
   waitingFor(): string | undefined {
     const { expected, peers } = this.cluster;
     if (this.isComplete) return this.status ?? "the cluster is about to be formed";
-    const { address, daemonPort } = this.o.identity;
+    const { address, daemonPort } = this.options.identity;
     const missing = expected - peers.length;
     return (
       `${peers.length} of ${expected} peers have joined (${peers.map((p) => p.name).join(", ")}): run ` +
@@ -110,7 +110,7 @@ export class Bootstrap {
   }
 
   private async admit(request: JoinRequest): Promise<Admitted> {
-    const { identity, caPem, file, log } = this.o;
+    const { identity, caPem, file, log } = this.options;
     const keySha256 = await keyOf(request);
     refuseOtherSetup(request, identity);
     const { name, address, hostname, machineId, arch, clockMs } = request;
@@ -152,13 +152,13 @@ export class Bootstrap {
       try {
         await this.daemonsUp();
         await this.form();
-        await this.o.file.remove();
-        this.o.log.info("the cluster is formed");
-        return this.o.onFormed();
+        await this.options.file.remove();
+        this.options.log.info("the cluster is formed");
+        return this.options.onFormed();
       } catch (error) {
         if (signal.aborted) return;
-        this.report(`${this.o.redactor.text(messageOf(error))} (it will be tried again)`);
-        await sleep(this.o.retryMs ?? 10_000, undefined, { signal }).catch(() => undefined);
+        this.report(`${this.options.redactor.text(messageOf(error))} (it will be tried again)`);
+        await sleep(this.options.retryMs ?? 10_000, undefined, { signal }).catch(() => undefined);
       }
     }
   }
@@ -172,13 +172,13 @@ export class Bootstrap {
       signal.throwIfAborted();
       if (missing.length === 0) return;
       this.report(`all peers have joined; waiting for ${missing.join("; ")}`);
-      await sleep(this.o.lookMs ?? 1_000, undefined, { signal });
+      await sleep(this.options.lookMs ?? 1_000, undefined, { signal });
     }
   }
 
   private async problemOf(peer: JoinedPeer): Promise<string | undefined> {
     try {
-      await this.o.daemon(peer).health();
+      await this.options.daemon(peer).health();
       return undefined;
     } catch (error) {
       return `the daemon of ${peer.name} (${peer.address}): ${messageOf(error)}`;
@@ -190,7 +190,7 @@ export class Bootstrap {
     const { spec, problems } = compileFor(template, peers);
     if (!spec) throw new Error(`the cluster cannot be formed: ${problems.map((p) => p.message).join("; ")}`);
     const lines = new Map<string, string>();
-    const daemons = peers.map((peer) => ({ name: peer.name, daemon: this.o.daemon(peer) }));
+    const daemons = peers.map((peer) => ({ name: peer.name, daemon: this.options.daemon(peer) }));
     const request = { spec, secrets, registryAuth, alertWebhookUrl, caKeyPem };
     await formCluster(daemons, request, {
       timeoutSeconds: FORM_SECONDS,
@@ -207,6 +207,6 @@ export class Bootstrap {
   private report(status: string): void {
     if (status === this.status) return;
     this.status = status;
-    this.o.log.info(status);
+    this.options.log.info(status);
   }
 }

@@ -25,18 +25,18 @@ const NEXT_PEER = { name: "peer-to-come", address: "peer-to-come.invalid" };
  * leader for a change of the cluster.
  */
 export class Enrollment {
-  constructor(private readonly o: EnrollmentOptions) {}
+  constructor(private readonly options: EnrollmentOptions) {}
 
   /** What an additional peer needs. What a VM needs to replace a peer follows from the spec. */
   terms(): JoinTerms {
-    const { identity, spec } = this.o;
+    const { identity, spec } = this.options;
     const { spec: wanted, problems } = withPeer(spec, NEXT_PEER);
     if (!wanted) throw new Conflict(problems.map(({ message }) => message).join("; "));
     return { ...termsOf(identity, wanted, NEXT_PEER.name, spec.peers), formed: true };
   }
 
   async join(request: JoinRequest): Promise<Admitted> {
-    const { identity, caPem, caKeyPem, spec } = this.o;
+    const { identity, caPem, caKeyPem, spec } = this.options;
     await keyOf(request);
     refuseOtherSetup(request, identity);
     const clockOffsetMs = request.clockMs - Date.now();

@@ -49,13 +49,13 @@ export class JoinService {
   /** On the first peer, until the cluster is formed. */
   private bootstrap: Bootstrap | undefined;
 
-  constructor(private readonly o: JoinServiceOptions) {
-    this.file = new PendingClusterFile(o.config.configDir);
+  constructor(private readonly options: JoinServiceOptions) {
+    this.file = new PendingClusterFile(options.config.configDir);
   }
 
   /** Starts, or continues after a restart. Throws if the file of the pending cluster can't be read. */
   async open(): Promise<void> {
-    const { config, redactor, log } = this.o;
+    const { config, redactor, log } = this.options;
     this.bootstrap = await Bootstrap.open({
       identity: config.identity,
       caPem: config.tls.ca,
@@ -74,19 +74,19 @@ export class JoinService {
 
   async join(request: JoinRequest): Promise<JoinReply> {
     const admitted = await (this.bootstrap ?? (await this.enrollment())).join(request);
-    return { ...admitted, tokenSha256: this.o.tokenSha256() };
+    return { ...admitted, tokenSha256: this.options.tokenSha256() };
   }
 
   /** Makes a VM that has its certificates a peer of the formed cluster. */
   async place(request: PlaceRequest): Promise<Job> {
     await this.enrollment();
-    return addVm(this.o.cluster(), request);
+    return addVm(this.options.cluster(), request);
   }
 
   /** Creates a join token. Throws Conflict if VMs can't join here. */
   async newToken({ validSeconds }: JoinTokenRequest): Promise<JoinTokenReply> {
     if (!this.bootstrap) await this.enrollment();
-    const { identity, tls } = this.o.config;
+    const { identity, tls } = this.options.config;
     return joinTokenFor(identity, tls.ca, await this.seal(), validSeconds);
   }
 
@@ -97,8 +97,8 @@ export class JoinService {
 
   waitingFor(): string | undefined {
     if (this.bootstrap) return this.bootstrap.waitingFor();
-    const { joinedThrough } = this.o.config.identity;
-    if (this.o.state().state !== "unjoined" || joinedThrough === undefined) return undefined;
+    const { joinedThrough } = this.options.config.identity;
+    if (this.options.state().state !== "unjoined" || joinedThrough === undefined) return undefined;
     return `this peer has joined; run \`milvus-onprem status\` on the first peer (${joinedThrough}) to see what the cluster waits for`;
   }
 
@@ -115,21 +115,21 @@ export class JoinService {
   }
 
   private async seal(): Promise<TokenSeal> {
-    const secrets = this.bootstrap?.secrets ?? (await this.o.secrets.load())?.cluster;
+    const secrets = this.bootstrap?.secrets ?? (await this.options.secrets.load())?.cluster;
     if (!secrets) throw new Conflict(ADMITS_NOBODY);
-    return joinTokenSeal(secrets, this.o.tokenSha256());
+    return joinTokenSeal(secrets, this.options.tokenSha256());
   }
 
   private daemonOf(peer: PeerAddress): JoinServiceOptions["self"] {
-    const { identity, tls } = this.o.config;
-    if (peer.name === identity.name) return this.o.self;
+    const { identity, tls } = this.options.config;
+    if (peer.name === identity.name) return this.options.self;
     return peerClient(peer, identity.daemonPort, tls, ASK_MS);
   }
 
   /** Throws Conflict if this cluster admits no VMs, or not through this peer. */
   private async enrollment(): Promise<Enrollment> {
-    const { config, secrets } = this.o;
-    const { state, spec } = this.o.state();
+    const { config, secrets } = this.options;
+    const { state, spec } = this.options.state();
     if (state !== "member" || !spec) throw new Conflict(ADMITS_NOBODY);
     const caKeyPem = (await secrets.load())?.caKeyPem;
     if (caKeyPem !== undefined)

@@ -46,7 +46,7 @@ export class RescueMember {
   private readonly snapshots: SnapshotDir;
 
   constructor(
-    private readonly o: RescueMemberOptions,
+    private readonly options: RescueMemberOptions,
     private readonly ctx: TaskContext,
     private readonly admin: EtcdAdmin,
   ) {
@@ -85,8 +85,8 @@ export class RescueMember {
     if (!rejoin && (await this.admin.serves(this.peer))) {
       throw new Conflict(`etcd on ${this.peer} is part of a majority, so it is not stopped`);
     }
-    this.o.turn.cancel?.abort(new Error(`${run} has replaced this run`));
-    Object.assign(this.o.turn, { run, cancel: new AbortController() });
+    this.options.turn.cancel?.abort(new Error(`${run} has replaced this run`));
+    Object.assign(this.options.turn, { run, cancel: new AbortController() });
     this.ctx.holds.set("rescue", "*", "etcd is being formed again", HOLD_MS);
     const services = await this.services();
     await Promise.all(
@@ -168,7 +168,7 @@ export class RescueMember {
 
   private async thaw({ run }: StepParams<"thaw">): Promise<Record<string, never>> {
     // This run has stopped nothing here, or a newer one has replaced it.
-    if (this.o.turn.run !== run) return {};
+    if (this.options.turn.run !== run) return {};
     await this.data.forgetPrepared();
     // Members without data would form a new, empty etcd if they were a majority.
     if (this.isMember && (await this.data.isThere())) await this.ctx.adapters.docker.components.start("etcd");
@@ -193,13 +193,13 @@ export class RescueMember {
   }
 
   private check(run: string): void {
-    const { turn } = this.o;
+    const { turn } = this.options;
     if (turn.run === run) return;
     const who = turn.run === undefined ? "its daemon has restarted" : `${turn.run} is newer`;
     throw new Conflict(`${this.peer} no longer takes part in ${run}: ${who}; run the command again`);
   }
 
   private say(run: string, sentence: string): void {
-    this.o.log.info({ rescue: run }, sentence);
+    this.options.log.info({ rescue: run }, sentence);
   }
 }

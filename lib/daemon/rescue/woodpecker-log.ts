@@ -1,7 +1,7 @@
 import type { MovedLog } from "../../api/rescue";
 import type { BucketTarget } from "../../backups/bucket";
 import { MOVED_FOLDER, moveUnknownSegments } from "../../backups/log-segments";
-import { milvusObjects, rootPathOf, TEST_PATIENCE_MS } from "../../backups/stores";
+import { milvusObjects, rootPathOf, TEST_RETRY_BUDGET_MS } from "../../backups/stores";
 import { messageOf, until } from "../../util/wait";
 import type { TaskContext } from "../tasks/task";
 import type { Say } from "./nospace";
@@ -24,7 +24,7 @@ export async function logStatus(ctx: TaskContext): Promise<LogStatus | undefined
   const { queue, storage } = ctx.spec;
   if (queue.kind !== "woodpecker") return undefined;
   if (storage.kind === "s3" && storage.auth === "iam") return {};
-  const problem = await objectsOf(ctx, TEST_PATIENCE_MS)
+  const problem = await objectsOf(ctx, TEST_RETRY_BUDGET_MS)
     .then((objects) => objects.list(`${MOVED_FOLDER}/`, ctx.signal).next())
     .then(() => undefined, messageOf);
   return { folder: inBucket(ctx, MOVED_FOLDER), problem };
@@ -49,8 +49,11 @@ export async function moveLog(
   return { ...moved, folder: inBucket(ctx, moved.folder) };
 }
 
-async function objectsOf({ spec, secrets, config }: TaskContext, patienceMs: number): Promise<BucketTarget> {
-  return milvusObjects(spec, (await secrets(spec)).cluster, { caPem: config.tls.ca, patienceMs });
+async function objectsOf(
+  { spec, secrets, config }: TaskContext,
+  retryBudgetMs: number,
+): Promise<BucketTarget> {
+  return milvusObjects(spec, (await secrets(spec)).cluster, { caPem: config.tls.ca, retryBudgetMs });
 }
 
 function inBucket({ spec }: TaskContext, folder: string): string {

@@ -46,8 +46,8 @@ export class ClusterRecords implements Records {
   private readonly logs: JobLogs;
   private snapshot: Snapshot | undefined;
 
-  constructor(private readonly o: ClusterRecordsOptions) {
-    const { store, keys, log, clock, pulseMs } = o;
+  constructor(private readonly options: ClusterRecordsOptions) {
+    const { store, keys, log, clock, pulseMs } = options;
     const warn = (sentence: string): void => log.warn(sentence);
     this.parser = new Parser(warn);
     this.logs = new JobLogs(store, keys, warn);
@@ -83,8 +83,8 @@ export class ClusterRecords implements Records {
   }
 
   async read(): Promise<Snapshot> {
-    const { revision, entries } = await this.quorum(this.o.store.range(this.o.keys.prefix));
-    return snapshotOf(this.o.keys, byKey(entries), revision, this.parser);
+    const { revision, entries } = await this.quorum(this.options.store.range(this.options.keys.prefix));
+    return snapshotOf(this.options.keys, byKey(entries), revision, this.parser);
   }
 
   onChange(listener: (snapshot: Snapshot) => void): () => void {
@@ -103,20 +103,20 @@ export class ClusterRecords implements Records {
   }
 
   async commit(changes: readonly RecordChange[]): Promise<string> {
-    const term = this.o.term();
+    const term = this.options.term();
     if (term === undefined) throw new NotLeader("this peer does not lead");
-    const { leader } = this.o.keys;
-    const revision = await this.written(this.o.store.commit(changes.map(asText), { leader, term }));
+    const { leader } = this.options.keys;
+    const revision = await this.written(this.options.store.commit(changes.map(asText), { leader, term }));
     if (revision === undefined) throw await this.refusal(term, changes);
-    if (changes.some((c) => c.value !== undefined && c.key.startsWith(this.o.keys.prefix))) {
+    if (changes.some((c) => c.value !== undefined && c.key.startsWith(this.options.keys.prefix))) {
       await this.caughtUp(revision);
     }
     return revision;
   }
 
   async announce(record: PeerRecord): Promise<void> {
-    const key = this.o.keys.peer(record.name);
-    await this.written(this.o.store.commit([asText({ key, value: record })]));
+    const key = this.options.keys.peer(record.name);
+    await this.written(this.options.store.commit([asText({ key, value: record })]));
   }
 
   jobLog(id: string, after: number): Promise<JobLogLine[]> {
@@ -141,7 +141,7 @@ export class ClusterRecords implements Records {
 
   private publish(revision: string): void {
     this.parser.keepOnly((key) => this.entries.has(key));
-    const snapshot = snapshotOf(this.o.keys, this.entries, revision, this.parser);
+    const snapshot = snapshotOf(this.options.keys, this.entries, revision, this.parser);
     this.snapshot = snapshot;
     for (const listener of [...this.listeners]) this.tell(listener, snapshot);
   }
@@ -151,12 +151,14 @@ export class ClusterRecords implements Records {
     try {
       listener(snapshot);
     } catch (error) {
-      this.o.log.error(`could not handle the change at revision ${snapshot.revision}: ${messageOf(error)}`);
+      this.options.log.error(
+        `could not handle the change at revision ${snapshot.revision}: ${messageOf(error)}`,
+      );
     }
   }
 
   private async refusal(term: string, changes: readonly RecordChange[]): Promise<Error> {
-    const holder = await this.quorum(this.o.store.get(this.o.keys.leader));
+    const holder = await this.quorum(this.options.store.get(this.options.keys.leader));
     if (holder?.createRevision !== term) {
       const now = holder ? `${holder.value} leads in term ${holder.createRevision}` : "nobody leads now";
       return new NotLeader(`term ${term} has ended: ${now}; nothing was written`);

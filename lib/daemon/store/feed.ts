@@ -16,7 +16,7 @@ export class Feed {
   private readonly stopping = new AbortController();
   private loop: Promise<void> | undefined;
 
-  constructor(private readonly o: FeedOptions) {}
+  constructor(private readonly options: FeedOptions) {}
 
   start(): void {
     this.loop ??= this.run(this.stopping.signal);
@@ -38,16 +38,16 @@ export class Feed {
 
   /** Returns when the watch is lost. */
   private async follow(signal: AbortSignal): Promise<void> {
-    const { store, prefix } = this.o;
+    const { store, prefix } = this.options;
     const range = await store.range(prefix);
     if (signal.aborted) return;
-    this.o.onRange(range);
+    this.options.onRange(range);
     let end!: () => void;
     const ended = new Promise<void>((resolve) => (end = resolve));
     const onChange: WatchHandlers["onChange"] = (...change) => {
       if (signal.aborted) return;
       try {
-        this.o.onChange(...change);
+        this.options.onChange(...change);
       } catch {
         // No caller could catch this error, so everything is read again.
         end();

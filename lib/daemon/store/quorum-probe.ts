@@ -24,12 +24,12 @@ export class QuorumProbe extends PeriodicTask<QuorumProbeOptions> {
   async tick(): Promise<void> {
     const sentMs = this.now();
     try {
-      await this.o.probe();
+      await this.options.probe();
     } catch (error) {
       return this.missed(messageOf(error));
     }
     const silent = Math.round((sentMs - this.heardMs) / 1000);
-    if (this.hasAnswered && this.failing) this.o.onChange(`etcd answers again, after ${silent} s`);
+    if (this.hasAnswered && this.failing) this.options.onChange(`etcd answers again, after ${silent} s`);
     this.heardMs = sentMs;
     this.hasAnswered = true;
     this.failing = undefined;
@@ -39,7 +39,8 @@ export class QuorumProbe extends PeriodicTask<QuorumProbeOptions> {
     // If a member is up but has no majority, reads time out, or it says that there is no leader.
     const hasNoQuorum = /deadline|timed out|no leader|leader changed/i.test(message);
     const reason = hasNoQuorum ? "no quorum, or no way to it" : "no member answers";
-    if (this.hasAnswered && !this.failing) this.o.onChange(`etcd does not answer (${reason}): ${message}`);
+    if (this.hasAnswered && !this.failing)
+      this.options.onChange(`etcd does not answer (${reason}): ${message}`);
     this.failing = reason;
   }
 }

@@ -29,11 +29,11 @@ export interface RecordKeeperOptions extends PeriodicTaskOptions {
  */
 export class RecordKeeper extends PeriodicTask<RecordKeeperOptions> {
   private readonly warn = withoutRepeats((problem) =>
-    this.o.log.warn(`a record that is missing can't be restored: ${problem}`),
+    this.options.log.warn(`a record that is missing can't be restored: ${problem}`),
   );
 
   async tick(): Promise<void> {
-    const { self, records, leads, announce } = this.o;
+    const { self, records, leads, announce } = this.options;
     const { cached } = records;
     if (cached && !cached.peers.has(self)) await announce();
     if (!cached || !leads()) return;
@@ -48,23 +48,27 @@ export class RecordKeeper extends PeriodicTask<RecordKeeperOptions> {
 
   private async lostSpec({ spec, hasNewerSpec }: Snapshot): Promise<RecordChange | undefined> {
     if (spec || hasNewerSpec) return undefined;
-    const answers = await Promise.allSettled(this.o.peers().map(this.o.ask));
+    const answers = await Promise.allSettled(this.options.peers().map(this.options.ask));
     const known = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
     const newest = known.sort((a, b) => b.generation - a.generation)[0];
     if (!newest) return undefined;
     const { generation, digest, spec: found } = newest;
-    return { key: this.o.keys.spec, value: { generation, digest, spec: found }, expected: "0" };
+    return { key: this.options.keys.spec, value: { generation, digest, spec: found }, expected: "0" };
   }
 
   private lostToken({ token }: Snapshot): RecordChange | undefined {
-    const { generation, sha256 } = this.o.token();
+    const { generation, sha256 } = this.options.token();
     if (generation <= (token?.value.generation ?? 0)) return undefined;
-    return { key: this.o.keys.token, value: { generation, sha256 }, expected: token?.modRevision ?? "0" };
+    return {
+      key: this.options.keys.token,
+      value: { generation, sha256 },
+      expected: token?.modRevision ?? "0",
+    };
   }
 
   private async restore(what: string, lost: RecordChange | undefined): Promise<void> {
     if (!lost) return;
-    await this.o.records.commit([lost]);
-    this.o.log.warn(`the record of the cluster's ${what} was missing in etcd; it is there again`);
+    await this.options.records.commit([lost]);
+    this.options.log.warn(`the record of the cluster's ${what} was missing in etcd; it is there again`);
   }
 }

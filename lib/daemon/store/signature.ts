@@ -77,15 +77,15 @@ export class RecordCheck {
   /** Keys that hold the name of a peer, under a lease. A forged one can only make daemons wait. */
   private readonly names: ReadonlySet<string>;
 
-  constructor(private readonly o: RecordCheckOptions) {
-    const { leader, pulsar, virtualIp } = o.keys;
+  constructor(private readonly options: RecordCheckOptions) {
+    const { leader, pulsar, virtualIp } = options.keys;
     this.names = new Set([leader, pulsar, virtualIp]);
   }
 
   /** A line of a job's log is written once, and only people read it. Undefined: neither it nor a record. */
   kindOf(key: string): "record" | "line" | undefined {
-    if (key.startsWith(this.o.keys.jobLogs)) return "line";
-    return key.startsWith(this.o.keys.prefix) && !this.names.has(key) ? "record" : undefined;
+    if (key.startsWith(this.options.keys.jobLogs)) return "line";
+    return key.startsWith(this.options.keys.prefix) && !this.names.has(key) ? "record" : undefined;
   }
 
   /** The entry without its signature; undefined if it doesn't count. */
@@ -93,7 +93,7 @@ export class RecordCheck {
     const { key, value } = entry;
     const kind = this.kindOf(key);
     if (!kind) return entry;
-    const { secret } = this.o.trust;
+    const { secret } = this.options.trust;
     const signed = split(value);
     const write = kind === "line" ? ANY : writeOf(entry);
     const plain = { ...entry, value: signed.record };
@@ -102,12 +102,12 @@ export class RecordCheck {
     if (secret && isRight(secret, key, FIRST, signed)) return undefined;
     if (this.mayBeUnsigned(entry)) return plain;
     // Without the secret, this peer can't tell whether the record is forged.
-    if (secret) this.o.onForged(entry);
+    if (secret) this.options.onForged(entry);
     return undefined;
   }
 
   private mayBeUnsigned({ modRevision }: KeyedValue): boolean {
-    const { signedSince } = this.o.trust;
+    const { signedSince } = this.options.trust;
     return signedSince === undefined || BigInt(modRevision) <= BigInt(signedSince);
   }
 }
@@ -130,10 +130,10 @@ interface ForgedRecordsOptions {
 export class ForgedRecords {
   private readonly reported = new Map<string, number>();
 
-  constructor(private readonly o: ForgedRecordsOptions) {}
+  constructor(private readonly options: ForgedRecordsOptions) {}
 
   saw({ key, modRevision }: KeyedValue): void {
-    const { node, alerts, now = () => performance.now() } = this.o;
+    const { node, alerts, now = () => performance.now() } = this.options;
     for (const [known, ms] of this.reported) if (now() - ms >= AGAIN_MS) this.reported.delete(known);
     const sink = alerts();
     if (!sink || this.reported.has(key) || this.reported.size >= AT_MOST) return;

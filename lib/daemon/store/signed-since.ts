@@ -11,7 +11,7 @@ import type { RecordTrust } from "./signature";
 /** How often to ask again once another daemon has answered. */
 const EVERY_MS = 10_000;
 /** How long to wait until any other daemon answers. After a disaster there may be none. */
-const PATIENCE_MS = 30_000;
+const WAIT_TIMEOUT_MS = 30_000;
 
 export interface SignedSinceOptions extends PeriodicTaskOptions {
   /** Name of this peer. */
@@ -47,22 +47,22 @@ export class SignedSince extends PeriodicTask<SignedSinceOptions> implements Rec
   secret: Buffer | undefined;
   private hear!: () => void;
   private readonly heard = new Promise<void>((resolve) => (this.hear = resolve));
-  private readonly patientUntilMs: number;
+  private readonly waitUntilMs: number;
   private nextMs = -Infinity;
 
   constructor(o: SignedSinceOptions) {
     super(o);
-    this.patientUntilMs = this.now() + PATIENCE_MS;
+    this.waitUntilMs = this.now() + WAIT_TIMEOUT_MS;
   }
 
   get signedSince(): string | undefined {
-    return this.o.memory.signedSince;
+    return this.options.memory.signedSince;
   }
 
   /** A peer that doesn't know the revision asks the others before it uses any record. */
   async ready(): Promise<void> {
     if (!this.secret) {
-      const secrets = await this.o.secrets();
+      const secrets = await this.options.secrets();
       this.secret = secrets && derivedKey(secrets, "records");
     }
     if (this.signedSince === undefined) await this.heard;
@@ -81,12 +81,12 @@ export class SignedSince extends PeriodicTask<SignedSinceOptions> implements Rec
     try {
       await this.learn();
     } catch (error) {
-      this.o.log.warn(`can't find out yet whether all daemons sign their records: ${messageOf(error)}`);
+      this.options.log.warn(`can't find out yet whether all daemons sign their records: ${messageOf(error)}`);
     }
   }
 
   private async learn(): Promise<void> {
-    const { spec, self, memory, log } = this.o;
+    const { spec, self, memory, log } = this.options;
     const others = spec().peers.filter(({ name }) => name !== self);
     const answers = await Promise.all(others.map((peer) => this.ask(peer)));
     const since = known(answers) ?? (await this.set(answers));
@@ -97,18 +97,18 @@ export class SignedSince extends PeriodicTask<SignedSinceOptions> implements Rec
       );
     }
     const hasHeard = others.length === 0 || answers.some((answer) => answer !== undefined);
-    if (!hasHeard && this.now() < this.patientUntilMs) return;
+    if (!hasHeard && this.now() < this.waitUntilMs) return;
     this.hear();
-    this.nextMs = this.now() + (this.o.everyMs ?? EVERY_MS);
+    this.nextMs = this.now() + (this.options.everyMs ?? EVERY_MS);
   }
 
   private async set(answers: readonly Answer[]): Promise<string | undefined> {
     const allSign = answers.every((answer) => answer !== undefined && answer !== "older");
-    return allSign && this.o.leads() ? this.o.revision() : undefined;
+    return allSign && this.options.leads() ? this.options.revision() : undefined;
   }
 
   private ask(peer: PeerAddress): Promise<Answer> {
-    return this.o.ask(peer).catch((error: unknown) => {
+    return this.options.ask(peer).catch((error: unknown) => {
       const isOlder = error instanceof DaemonError && error.status === 404;
       return isOlder ? "older" : undefined;
     });

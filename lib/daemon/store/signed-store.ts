@@ -27,9 +27,9 @@ export class SignedStore implements Store {
 
   constructor(
     private readonly store: Store,
-    private readonly o: RecordCheckOptions,
+    private readonly options: RecordCheckOptions,
   ) {
-    this.check = new RecordCheck(o);
+    this.check = new RecordCheck(options);
   }
 
   async get(key: string): Promise<Stored | undefined> {
@@ -49,7 +49,7 @@ export class SignedStore implements Store {
 
   /** A record that doesn't count is reported as deleted. */
   async watch(prefix: string, afterRevision: string, handlers: WatchHandlers): Promise<Watch> {
-    if (this.check.kindOf(prefix)) await this.o.trust.ready();
+    if (this.check.kindOf(prefix)) await this.options.trust.ready();
     return this.store.watch(prefix, afterRevision, {
       onChange: (changed, deleted, revision) => {
         const counting = changed.flatMap((entry) => this.check.checked(entry) ?? []);
@@ -90,7 +90,7 @@ export class SignedStore implements Store {
   private async prepared(change: Change): Promise<Prepared | undefined> {
     const { key, value } = change;
     if (value === undefined || !this.check.kindOf(key)) return change;
-    await this.o.trust.ready();
+    await this.options.trust.ready();
     if (!this.isRecord(key)) return this.signed(change, ANY);
     const found = await this.store.get(key);
     // A record that doesn't count may be overwritten.
@@ -102,7 +102,7 @@ export class SignedStore implements Store {
   }
 
   private signed(change: Change, write: Write): Change {
-    const { secret } = this.o.trust;
+    const { secret } = this.options.trust;
     const { key, value } = change;
     if (!secret) throw new Error(`can't write ${key}: this peer has lost the cluster's secrets; apply again`);
     return { ...change, value: sign(secret, key, write, String(value)) };
@@ -113,7 +113,7 @@ export class SignedStore implements Store {
   }
 
   private async checked(entries: readonly KeyedValue[]): Promise<KeyedValue[]> {
-    if (entries.some(({ key }) => this.check.kindOf(key))) await this.o.trust.ready();
+    if (entries.some(({ key }) => this.check.kindOf(key))) await this.options.trust.ready();
     return entries.flatMap((entry) => this.check.checked(entry) ?? []);
   }
 

@@ -33,7 +33,7 @@ export class LocalEtcd {
   /** When the VM resumed, if the member led before and hasn't been checked since. */
   private resumedMs: number | undefined;
 
-  constructor(private readonly o: LocalEtcdOptions) {}
+  constructor(private readonly options: LocalEtcdOptions) {}
 
   /** For example because its disk stalls. The load balancer through which Milvus reaches etcd can't tell: the member's port is open. */
   get isLagging(): boolean {
@@ -49,7 +49,7 @@ export class LocalEtcd {
   }
 
   async checkHealth(): Promise<void> {
-    const { http, quorumRead } = this.o;
+    const { http, quorumRead } = this.options;
     const succeeds = (work: Promise<unknown>): Promise<boolean> => work.then(Boolean, () => false);
     const isHealthy = await succeeds(
       http.get(HEALTH, HEALTH_TIMEOUT_MS).then(({ status }) => status === 200),
@@ -61,8 +61,8 @@ export class LocalEtcd {
   /** The supervisor's loop has not run for this long. That is no VM pause if the daemon was busy or starved of CPU meanwhile. */
   noteStall(ms: number): void {
     const before = this.runnableMs;
-    this.runnableMs = this.o.runnableMs();
-    if (ms - (this.runnableMs - before) >= PAUSE_MS && this.led) this.resumedMs = this.o.now();
+    this.runnableMs = this.options.runnableMs();
+    if (ms - (this.runnableMs - before) >= PAUSE_MS && this.led) this.resumedMs = this.options.now();
   }
 
   /**
@@ -72,9 +72,9 @@ export class LocalEtcd {
    */
   async checkLeadership(): Promise<boolean> {
     const { resumedMs } = this;
-    const leads = await within(STATUS_TIMEOUT_MS, "etcd", this.o.leads()).catch(() => undefined);
+    const leads = await within(STATUS_TIMEOUT_MS, "etcd", this.options.leads()).catch(() => undefined);
     if (resumedMs !== this.resumedMs) return false;
-    const isSettling = resumedMs !== undefined && this.o.now() - resumedMs < SETTLE_MS;
+    const isSettling = resumedMs !== undefined && this.options.now() - resumedMs < SETTLE_MS;
     if (isSettling && leads !== false) return false;
     this.resumedMs = undefined;
     this.led = leads ?? this.led;

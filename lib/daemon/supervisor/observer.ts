@@ -96,14 +96,14 @@ export class Observer {
   private isPulsarUp: boolean | undefined;
 
   constructor(
-    private readonly o: ObserverOptions,
+    private readonly options: ObserverOptions,
     private readonly tasks: Tasks,
   ) {
-    const { store, spec, self, keys } = o;
-    this.detector = new FailureDetector(o, o.now);
-    this.liveness = new Liveness(o);
+    const { store, spec, self, keys } = options;
+    this.detector = new FailureDetector(options, options.now);
+    this.liveness = new Liveness(options);
     this.etcd = new LocalEtcd({
-      ...o,
+      ...options,
       quorumRead: () => store.get(keys.leader),
       leads: async () => (await store.memberStatus(etcdClientUrl(spec(), peerOf(spec(), self)))).isLeader,
     });
@@ -111,7 +111,7 @@ export class Observer {
 
   /** Whether something has gone wrong recently. Some checks then run more often. */
   get isUnsettled(): boolean {
-    return this.o.now() - this.disturbedMs < UNSETTLED_MS;
+    return this.options.now() - this.disturbedMs < UNSETTLED_MS;
   }
 
   observe(actors: Actors): ClusterSnapshot {
@@ -122,28 +122,28 @@ export class Observer {
     for (const peer of s.spec.peers) if (peer.name !== s.self) this.checkPeer(s, peer, actors);
     this.checkComponents(s, actors);
     this.checkService(s);
-    this.tasks.run("checking disks", INTERVAL_MS.slow, () => this.o.disks.measure(s.spec));
+    this.tasks.run("checking disks", INTERVAL_MS.slow, () => this.options.disks.measure(s.spec));
     this.tasks.run(
       "checking pressure",
       INTERVAL_MS.slow,
-      async () => (this.pressure = await this.o.pressure()),
+      async () => (this.pressure = await this.options.pressure()),
     );
     return s;
   }
 
   close(): void {
-    this.o.probe.close();
+    this.options.probe.close();
   }
 
   private snapshot(actors: Actors): ClusterSnapshot {
-    const { self, records, heartbeats, now } = this.o;
-    const [nowMs, spec] = [now(), this.o.spec()];
+    const { self, records, heartbeats, now } = this.options;
+    const [nowMs, spec] = [now(), this.options.spec()];
     const gapMs = nowMs - (this.tickedMs ?? nowMs);
     this.startedMs ??= nowMs;
     this.tickedMs = nowMs;
     if (gapMs >= STALL_MS) this.stalledMs = nowMs;
     this.etcd.noteStall(gapMs);
-    this.drives = this.o.drives() ?? this.drives;
+    this.drives = this.options.drives() ?? this.drives;
     const { cached, trouble } = records;
     const others = spec.peers.filter(({ name }) => name !== self);
     const reports = new Map([[self, this.ownReport(others, actors)]]);
@@ -160,7 +160,7 @@ export class Observer {
       sinceStallMs: nowMs - this.stalledMs,
       self,
       spec,
-      leads: this.o.leads(),
+      leads: this.options.leads(),
       records: trouble ? undefined : cached,
       stopped: cached?.stopped?.value,
       paused: actors.paused,
@@ -175,12 +175,12 @@ export class Observer {
       canary: this.canary,
       probes: this.probes,
       firing: actors.firing,
-      schedules: this.o.schedules,
-      disks: this.o.disks.disks,
+      schedules: this.options.schedules,
+      disks: this.options.disks.disks,
       drives: this.drives,
       pressure: this.pressure,
       isPulsarUp: this.isPulsarUp,
-      firewallError: this.o.firewallError(),
+      firewallError: this.options.firewallError(),
     };
   }
 
@@ -201,12 +201,12 @@ export class Observer {
   }
 
   private checkPeer(s: ClusterSnapshot, peer: PeerAddress, { isBlocked }: Actors): void {
-    const { heartbeats, spec } = this.o;
+    const { heartbeats, spec } = this.options;
     const { name, address } = peer;
     const isPeer = (): boolean => spec().peers.some((p) => p.name === name && p.address === address);
     this.tasks.run(`heartbeats of ${name}`, INTERVAL_MS.reconnect, () => {
       // Without DNS, if the name leaves no choice.
-      const [ip = address, ...more] = this.o.resolve(address);
+      const [ip = address, ...more] = this.options.resolve(address);
       return heartbeats.receive({ name, address: more.length > 0 ? address : ip }, isPeer);
     });
     // Both ends of a suspect link are measured by all, which shows whether the fault is the link's or a peer's.
@@ -239,7 +239,7 @@ export class Observer {
   }
 
   private checkService(s: ClusterSnapshot): void {
-    const { probe, http, records, now } = this.o;
+    const { probe, http, records, now } = this.options;
     this.tasks.run("checking Pulsar", INTERVAL_MS.slow, async () => {
       this.isPulsarUp = pulsarHost(s.spec) === undefined || (await isPulsarUp(s.spec, http));
     });

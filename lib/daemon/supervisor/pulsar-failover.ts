@@ -28,7 +28,7 @@ export class PulsarFailover {
   private goneSinceMs: number | undefined;
   private triedMs = -Infinity;
 
-  constructor(private readonly o: PulsarFailoverOptions) {}
+  constructor(private readonly options: PulsarFailoverOptions) {}
 
   /**
    * The leader starts Pulsar on another peer once it has been down, and its lease vacant, for as long as the spec says. Every peer counts
@@ -53,18 +53,26 @@ export class PulsarFailover {
     );
     if (!s.leads || isBusy || nowMs - this.triedMs < RETRY_MS) return;
     this.triedMs = nowMs;
-    await this.o.submit({ type: "converge", params: { from, to, ...(unfinished && { unfinished }) } });
+    await this.options.submit({ type: "converge", params: { from, to, ...(unfinished && { unfinished }) } });
     const alert = pulsarFailedOver(pulsarHost(from)!, pulsarHost(to)!, nowMs - since);
-    this.o.events.record("fail-over", "pulsar", unfinished ? "the last attempt has failed" : alert.summary);
-    if (!unfinished) this.o.alerts.raise(alert);
+    this.options.events.record(
+      "fail-over",
+      "pulsar",
+      unfinished ? "the last attempt has failed" : alert.summary,
+    );
+    if (!unfinished) this.options.alerts.raise(alert);
   }
 
   /** For a peer that has a Pulsar container: it may be a former host that was down during a failover. */
   async catchUp(self: string): Promise<void> {
-    const { spec, change, stopped } = await this.o.read();
+    const { spec, change, stopped } = await this.options.read();
     const host = spec && pulsarHost(spec.value.spec);
     if (host === undefined || host === self || change || stopped) return;
-    await this.o.catchUp(spec!.value.spec);
-    this.o.events.record("remove", "pulsar", `Pulsar has moved to ${host}; the local data is set aside`);
+    await this.options.catchUp(spec!.value.spec);
+    this.options.events.record(
+      "remove",
+      "pulsar",
+      `Pulsar has moved to ${host}; the local data is set aside`,
+    );
   }
 }

@@ -37,9 +37,9 @@ export class PulsarLease {
   /** Pulsar has to be started once it may run. */
   private isDue = true;
 
-  constructor(private readonly o: PulsarLeaseOptions) {
-    this.graceEndsMs = o.now() + GRACE_MS;
-    this.election = o.election({
+  constructor(private readonly options: PulsarLeaseOptions) {
+    this.graceEndsMs = options.now() + GRACE_MS;
+    this.election = options.election({
       ttlSeconds: TTL_SECONDS,
       marginMs: MARGIN_MS,
       isEligible: () => this.isHost(),
@@ -52,7 +52,7 @@ export class PulsarLease {
   }
 
   tick(s: ClusterSnapshot): void {
-    const { tasks, watchdog, holds } = this.o;
+    const { tasks, watchdog, holds } = this.options;
     const term = this.election.term();
     if (term !== undefined && term !== this.confirmed)
       tasks.run("Pulsar's lease", 0, () => this.confirm(term));
@@ -83,7 +83,7 @@ export class PulsarLease {
   }
 
   private async isHost(): Promise<boolean> {
-    const { spec } = await this.o.read();
-    return spec !== undefined && pulsarHost(spec.value.spec) === this.o.self;
+    const { spec } = await this.options.read();
+    return spec !== undefined && pulsarHost(spec.value.spec) === this.options.self;
   }
 }

@@ -23,7 +23,7 @@ export class StaleLocks {
   private lostSinceMs = new Map<string, number>();
 
   constructor(
-    private readonly o: StaleLocksOptions,
+    private readonly options: StaleLocksOptions,
     private readonly tasks: Tasks,
   ) {}
 
@@ -44,8 +44,9 @@ export class StaleLocks {
   private release(s: ClusterSnapshot, via: string, owner: string, sinceMs: number, why: string): void {
     if (s.nowMs - sinceMs > CHECK_FOR_MS) return;
     this.tasks.run(`releasing the MinIO locks of ${owner}`, INTERVAL_MS, async () => {
-      const count = await this.o.releaseLocks(s.spec, via, owner, s.nowMs - sinceMs);
-      if (count > 0) this.o.events.record("release-locks", owner, `MinIO held ${count} locks, and ${why}`);
+      const count = await this.options.releaseLocks(s.spec, via, owner, s.nowMs - sinceMs);
+      if (count > 0)
+        this.options.events.record("release-locks", owner, `MinIO held ${count} locks, and ${why}`);
     });
   }
 }

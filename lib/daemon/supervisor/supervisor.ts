@@ -72,14 +72,18 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
   protected override readonly tickMs = TICK_MS;
   /** Of the last tick. */
   snapshot: ClusterSnapshot | undefined;
-  private readonly tasks = new Tasks(this.now, this.o.log);
-  readonly observer = new Observer(this.o, this.tasks);
-  private readonly tracker = new AlertTracker(this.o.alerts);
-  private readonly isolation = new Isolation({ ...this.o, tasks: this.tasks });
-  private readonly staleLocks = new StaleLocks(this.o, this.tasks);
-  private readonly read = (): ReturnType<ClusterRecords["read"]> => this.o.records.read();
-  private readonly failover = new PulsarFailover({ ...this.o, read: this.read });
-  private readonly watchdog = new Watchdog({ ...this.o, node: this.o.self, state: this.o.watchdogState });
+  private readonly tasks = new Tasks(this.now, this.options.log);
+  readonly observer = new Observer(this.options, this.tasks);
+  private readonly tracker = new AlertTracker(this.options.alerts);
+  private readonly isolation = new Isolation({ ...this.options, tasks: this.tasks });
+  private readonly staleLocks = new StaleLocks(this.options, this.tasks);
+  private readonly read = (): ReturnType<ClusterRecords["read"]> => this.options.records.read();
+  private readonly failover = new PulsarFailover({ ...this.options, read: this.read });
+  private readonly watchdog = new Watchdog({
+    ...this.options,
+    node: this.options.self,
+    state: this.options.watchdogState,
+  });
   private pulsarLease: PulsarLease | undefined;
   private virtualIp: { readonly of: string; readonly holder: Holder } | undefined;
   private saved: SupervisorState | undefined;
@@ -95,15 +99,15 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
 
   /** Call it before the first tick. */
   async restore(): Promise<void> {
-    const { alerts = [], events = [], alertEvents = [], paused } = (await this.o.state.load()) ?? {};
+    const { alerts = [], events = [], alertEvents = [], paused } = (await this.options.state.load()) ?? {};
     this.tracker.restore(alerts, this.now());
-    this.o.events.list = [...events, ...this.o.events.list];
-    this.o.events.alerts = [...alertEvents, ...this.o.events.alerts];
+    this.options.events.list = [...events, ...this.options.events.list];
+    this.options.events.alerts = [...alertEvents, ...this.options.events.alerts];
     this.paused = paused;
   }
 
   async tick(): Promise<void> {
-    const { records, heartbeats } = this.o;
+    const { records, heartbeats } = this.options;
     if (records.cached) this.paused = records.cached.paused?.value;
     const s = (this.snapshot = this.observer.observe({
       paused: this.paused,
@@ -129,7 +133,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
 
   /** Containers keep running. A peer that `stays` in the cluster also keeps the virtual IP and its state. */
   async close(stays: boolean): Promise<void> {
-    const { state, watchdogState, spec, log } = this.o;
+    const { state, watchdogState, spec, log } = this.options;
     await this.stop();
     this.observer.close();
     const stops = [this.virtualIp?.holder.stop(stays), this.pulsarLease?.stop(), this.isolation.stop(spec())];
@@ -141,7 +145,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
   }
 
   private election(key: string, campaign: Campaign): Election {
-    const { store, records, self, sleep } = this.o;
+    const { store, records, self, sleep } = this.options;
     const subscribe = (listener: () => void): (() => void) => records.onKeyChange(key, listener);
     return new Election({ ...campaign, store, key, candidate: self, subscribe, clock: this.now, sleep });
   }
@@ -158,9 +162,10 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
         this.virtualIp = undefined;
       });
     } else if (of) {
-      const election = (campaign: Campaign): Election => this.election(this.o.keys.virtualIp, campaign);
+      const election = (campaign: Campaign): Election => this.election(this.options.keys.virtualIp, campaign);
       const holder =
-        current?.holder ?? new Holder({ ...this.o, ip, address: this.o.address(spec), election, tasks });
+        current?.holder ??
+        new Holder({ ...this.options, ip, address: this.options.address(spec), election, tasks });
       this.virtualIp = current ?? { of, holder };
       holder.tick(s, out);
     }
@@ -171,8 +176,8 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
     const host = pulsarHost(s.spec);
     const canFailOver = pulsarFailover(s.spec) !== undefined;
     if (canFailOver && host === s.self) {
-      const election = (campaign: Campaign): Election => this.election(this.o.keys.pulsar, campaign);
-      (this.pulsarLease ??= new PulsarLease({ ...this.o, tasks, election, read, watchdog })).tick(s);
+      const election = (campaign: Campaign): Election => this.election(this.options.keys.pulsar, campaign);
+      (this.pulsarLease ??= new PulsarLease({ ...this.options, tasks, election, read, watchdog })).tick(s);
     } else if (this.pulsarLease) {
       void this.pulsarLease.stop();
       this.pulsarLease = undefined;
@@ -198,7 +203,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
         pressure: s.pressure,
         annotate: (found) => this.annotate(s, found),
         // A hung component is restarted whatever else is missing, so that doesn't wait for timeouts.
-        missing: (allHealthy) => missingDependencies(s, allHealthy || hasHung, this.o, out === s.self),
+        missing: (allHealthy) => missingDependencies(s, allHealthy || hasHung, this.options, out === s.self),
         heldBy: (service) => this.whyLeaveAlone(service),
         // Nothing else ends the sessions of a killed role before they expire.
         onForceRestart: (service) => {
@@ -222,7 +227,7 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
     const { liveness } = this.observer;
     const readMs = this.now();
     // Without etcd nobody can have a session, and a restart would not help.
-    const sessions = records && (await this.o.store.list(MILVUS_SESSIONS).catch(() => undefined));
+    const sessions = records && (await this.options.store.list(MILVUS_SESSIONS).catch(() => undefined));
     if (sessions) this.isActiveCoordinator = activeCoordinators(sessions, address).length > 0;
     this.sessions = sessions ?? this.sessions;
     if (sessions && rolesAt(sessions, address).includes("proxy")) this.proxySessionMs = readMs;
@@ -239,12 +244,12 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
     if (!s.mayAct || !s.records || !roleOf(s.spec, service)) return;
     this.tasks.run(`ending the sessions of ${service}`, 0, async () => {
       if ((await this.endSessions(s, service, this.sessions)) > 0)
-        this.o.events.record("end-sessions", service, `it has exited with code ${exitCode}`);
+        this.options.events.record("end-sessions", service, `it has exited with code ${exitCode}`);
     });
   }
 
   private async endSessions(s: ClusterSnapshot, service: string, known?: Sessions): Promise<number> {
-    const { store } = this.o;
+    const { store } = this.options;
     const listed = leasesAt(store, peerOf(s.spec, s.self).address, listenPorts(s.spec, service), known);
     // A later response could list the sessions of the new process.
     const leases = await within(SESSIONS_TIMEOUT_MS, "etcd", listed);
@@ -253,18 +258,18 @@ export class Supervisor extends PeriodicTask<SupervisorOptions> {
   }
 
   private async restartEtcd(reason: string): Promise<void> {
-    const { holds, log } = this.o;
-    if (this.snapshot?.mayAct && !holds.why("etcd")) await this.watchdog.act("etcd", "kill", reason);
+    const { holds, log } = this.options;
+    if (this.snapshot?.mayAct && !holds.why("etcd")) await this.watchdog.act("etcd", "forceRestart", reason);
     else log.warn(`would restart etcd: ${reason}`);
   }
 
   private save(): void {
-    const { list: events, alerts: alertEvents } = this.o.events;
+    const { list: events, alerts: alertEvents } = this.options.events;
     const state = { alerts: this.tracker.firing, events, alertEvents, paused: this.paused };
     const names = Object.keys(state) as (keyof SupervisorState)[];
     if (names.every((name) => state[name] === this.saved?.[name])) return;
     this.tasks.run("saving the supervisor's state", 0, async () => {
-      await this.o.state.save(state);
+      await this.options.state.save(state);
       this.saved = state;
     });
   }

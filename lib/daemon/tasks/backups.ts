@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { probeTarget, refuseAnother } from "../../backups/check-target";
 import { beyond, SNAPSHOT_NAME, SnapshotDir } from "../../backups/etcd-snapshots";
-import { TEST_PATIENCE_MS } from "../../backups/stores";
+import { TEST_RETRY_BUDGET_MS } from "../../backups/stores";
 import type { Digest } from "../../backups/target";
 import { peerOf } from "../../cluster/host";
 import { clusterSpec as spec } from "../../api/schemas/requests";
@@ -25,7 +25,7 @@ export const probeBackups: PeerTask<z.infer<typeof probe>, Probed> = {
   params: probe,
   run: async ({ spec, written }, { adapters, config, secrets, signal }) => {
     const { cluster } = await secrets(spec);
-    const target = adapters.backups.target(spec, cluster, { patienceMs: TEST_PATIENCE_MS });
+    const target = adapters.backups.target(spec, cluster, { retryBudgetMs: TEST_RETRY_BUDGET_MS });
     const warnings = await probeTarget(target, config.identity.name, signal);
     if (written) await refuseAnother(target, written, signal);
     return { warnings };

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { PeerTask, TaskContext } from "./task";
-import { leftovers, oldLogs, type Waste, wasteImages, wasteSnapshots } from "./waste";
+import { leftovers, oldLogs, type Garbage, unusedImages, oldSnapshots } from "./garbage";
 
 const params = z.strictObject({
   dryRun: z.boolean(),
@@ -12,7 +12,7 @@ type Params = z.infer<typeof params>;
 
 export interface CleanUpReport {
   /** What was removed, or would be in a dry run: the largest first, a hundred at most. */
-  readonly items: readonly Pick<Waste, "kind" | "name" | "bytes">[];
+  readonly items: readonly Pick<Garbage, "kind" | "name" | "bytes">[];
   /** Number and size of all of them. */
   readonly count: number;
   readonly bytes: number;
@@ -29,12 +29,12 @@ export const cleanUp: PeerTask<Params, CleanUpReport> = {
   name: "clean-up",
   params,
   run: async (o, ctx) => {
-    const found = (await waste(o, ctx)).sort((a, b) => b.bytes - a.bytes);
+    const found = (await garbage(o, ctx)).sort((a, b) => b.bytes - a.bytes);
     if (o.dryRun) return report(found, []);
     // Docker answers health checks slowly while it deletes.
     ctx.holds.set("clean-up", "*", "maintenance", HOLD_MS);
     try {
-      const gone: Waste[] = [];
+      const gone: Garbage[] = [];
       for (const item of found) {
         ctx.signal.throwIfAborted();
         if (await item.remove()) gone.push(item);
@@ -49,18 +49,18 @@ export const cleanUp: PeerTask<Params, CleanUpReport> = {
   },
 };
 
-async function waste(o: Params, { config, spec, adapters }: TaskContext): Promise<Waste[]> {
+async function garbage(o: Params, { config, spec, adapters }: TaskContext): Promise<Garbage[]> {
   const { dataRoot } = config.identity;
   const found = await Promise.all([
-    o.images ? wasteImages(spec, adapters.docker.images) : [],
-    wasteSnapshots(dataRoot, o.keepSnapshots),
+    o.images ? unusedImages(spec, adapters.docker.images) : [],
+    oldSnapshots(dataRoot, o.keepSnapshots),
     leftovers(dataRoot, config.configDir),
     oldLogs(spec, dataRoot, o.logsOlderThanDays),
   ]);
   return found.flat();
 }
 
-function report(items: readonly Waste[], kept: readonly Waste[]): CleanUpReport {
+function report(items: readonly Garbage[], kept: readonly Garbage[]): CleanUpReport {
   return {
     items: items.slice(0, ITEMS).map(({ kind, name, bytes }) => ({ kind, name, bytes })),
     count: items.length,

@@ -30,7 +30,7 @@ export const removeIsolation: PeerTask<Nothing, void> = {
 export const killCoordinator: PeerTask<Nothing, void> = {
   name: "kill-coordinator",
   params: nothing,
-  run: (_, { adapters }) => adapters.docker.components.kill("coord"),
+  run: (_, { adapters }) => adapters.docker.components.forceRestart("coord"),
 };
 
 /**

@@ -1,6 +1,6 @@
 import * as https from "node:https";
 import type { IncomingMessage } from "node:http";
-import { followDaemon, Lifeline, SIGN_MS } from "../../api/lifeline";
+import { followDaemon, Keepalive, SIGN_MS } from "../../api/keepalive";
 import { checkPeerIdentity } from "../../api/peer-certificate";
 import { connectTcp, peerClient, type PeerTls } from "../../api/peers";
 import type { ProblemReply } from "../../api/wire";
@@ -114,7 +114,7 @@ function watchPeer({ peer, port, tls }: DaemonAddress, onLost: (reason: Error) =
     onLost(reason);
   };
   const silent = `nothing answers at ${hostPort(address, port)}; check that the VM is up and has its network`;
-  const vm: Lifeline = new Lifeline({
+  const vm: Keepalive = new Keepalive({
     ...VM_CHECK,
     ask: () => void isUp(address, port).then((yes) => yes && vm.heard()),
     onLost: () => lost(new Error(silent)),

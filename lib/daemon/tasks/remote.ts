@@ -25,15 +25,15 @@ const DEADLINE_MS = 120_000;
 
 /** Runs tasks while this peer leads: on other peers over their API, on this one directly. */
 export class RemoteTasks implements PeerTasks {
-  constructor(private readonly o: RemoteTasksOptions) {}
+  constructor(private readonly options: RemoteTasksOptions) {}
 
   async run<P, R>(
     peer: string,
     task: PeerTask<P, R>,
     params: P,
-    { deadlineMs = DEADLINE_MS, signal, spec = this.o.spec() }: TaskOptions = {},
+    { deadlineMs = DEADLINE_MS, signal, spec = this.options.spec() }: TaskOptions = {},
   ): Promise<R> {
-    const { identity, term: current } = this.o;
+    const { identity, term: current } = this.options;
     const term = current();
     if (term === undefined)
       throw new NotLeader(`${identity.name} no longer leads: the next leader continues`);
@@ -51,11 +51,11 @@ export class RemoteTasks implements PeerTasks {
   }
 
   private async here<P, R>(task: PeerTask<P, R>, params: P, term: string, signal: AbortSignal): Promise<R> {
-    this.o.gate.pass(term);
+    this.options.gate.pass(term);
     try {
-      return await task.run(params, this.o.context(signal));
+      return await task.run(params, this.options.context(signal));
     } catch (error) {
-      throw new Error(`${this.o.identity.name}: ${messageOf(error)}`, { cause: error });
+      throw new Error(`${this.options.identity.name}: ${messageOf(error)}`, { cause: error });
     }
   }
 
@@ -68,12 +68,12 @@ export class RemoteTasks implements PeerTasks {
   ): Promise<R> {
     const path = `/internal/tasks/${task.name}`;
     const request = { method: "POST", path, headers: { [TERM_HEADER]: term }, body, signal } as const;
-    const text = await this.ask(peer, this.o.spec().ports.daemon, request);
+    const text = await this.ask(peer, this.options.spec().ports.daemon, request);
     return (text === "" ? undefined : JSON.parse(text)) as R;
   }
 
   private async ask(peer: PeerAddress, port: number, request: PeerRequest): Promise<string> {
-    return textOf(await askPeer({ peer, port, tls: this.o.tls }, request));
+    return textOf(await askPeer({ peer, port, tls: this.options.tls }, request));
   }
 }
 

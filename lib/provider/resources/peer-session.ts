@@ -29,15 +29,15 @@ export class PeerSession {
   readonly daemon: DaemonClient;
   #host: Promise<Host> | undefined;
 
-  constructor(private readonly o: SessionOptions) {
-    this.name = o.name;
+  constructor(private readonly options: SessionOptions) {
+    this.name = options.name;
     this.daemon = new DaemonClient({
-      caPem: o.caPem,
-      servername: o.name,
-      token: o.token,
-      signal: o.signal,
-      timeoutMs: o.requestMs,
-      connect: () => this.#forward("127.0.0.1", o.daemonPort),
+      caPem: options.caPem,
+      servername: options.name,
+      token: options.token,
+      signal: options.signal,
+      timeoutMs: options.requestMs,
+      connect: () => this.#forward("127.0.0.1", options.daemonPort),
       connectTo: (host, port) => this.#forward(host, port),
     });
   }
@@ -56,7 +56,7 @@ export class PeerSession {
 
   /** The daemon of another peer, reached through this one's VM. */
   daemonOf({ name: servername, address }: PeerAddress): DaemonClient {
-    const { caPem, token, signal, daemonPort } = this.o;
+    const { caPem, token, signal, daemonPort } = this.options;
     const connect = (): ReturnType<Host["forward"]> => this.#forward(address, daemonPort);
     return new DaemonClient({ caPem, servername, token, signal, timeoutMs: OTHERS_MS, connect });
   }
@@ -68,7 +68,7 @@ export class PeerSession {
 
   async #connect(): Promise<Host> {
     const { Host } = await import("../../host/index.js");
-    return Host.connect(this.o.ssh, this.o.signal);
+    return Host.connect(this.options.ssh, this.options.signal);
   }
 
   #forget(host: Promise<Host>): void {
@@ -98,7 +98,7 @@ export async function withSessions<R>(
 /** Peers that are asked at first. After that, the number doubles each time. */
 const AT_FIRST = 3;
 /** A peer that is up usually answers faster than this. */
-const PATIENCE_MS = 1_000;
+const HEDGE_DELAY_MS = 1_000;
 
 /**
  * The first answer of any peer. Asks a few peers, and more only if those fail or are slow: for most answers, a peer asks all others, so with fifty
@@ -115,17 +115,17 @@ export async function soonest<P, T>(sessions: readonly P[], ask: (session: P) =>
   return Promise.any(asked);
 }
 
-/** The answer if it arrives within PATIENCE_MS. Undefined if it doesn't, and at once if all have failed. */
+/** The answer if it arrives within HEDGE_DELAY_MS. Undefined if it doesn't, and at once if all have failed. */
 async function early<T>(answer: Promise<T>): Promise<{ value: T } | undefined> {
   const end = new AbortController();
-  const patience = sleep(PATIENCE_MS, undefined, { signal: end.signal }).catch(() => undefined);
+  const delay = sleep(HEDGE_DELAY_MS, undefined, { signal: end.signal }).catch(() => undefined);
   try {
     return await Promise.race([
       answer.then(
         (value) => ({ value }),
         () => undefined,
       ),
-      patience,
+      delay,
     ]);
   } finally {
     end.abort();

@@ -24,7 +24,7 @@ beforeEach(async () => {
 });
 afterEach(() => store.stop());
 
-function targetAt(port: number, patienceMs?: number): BucketTarget {
+function targetAt(port: number, retryBudgetMs?: number): BucketTarget {
   const at = { host: "127.0.0.1", port, tls: false, region: "us-east-1", pathStyle: true };
   const client = s3Client(at, { accessKey: "access", secretKey: "secret" });
   return new BucketTarget({
@@ -32,7 +32,7 @@ function targetAt(port: number, patienceMs?: number): BucketTarget {
     bucket: store.bucket,
     folder: "vectors",
     name: "the bucket",
-    patienceMs,
+    retryBudgetMs,
   });
 }
 

@@ -56,7 +56,7 @@ test.each([1, 2])(
       inDirectory(join(__dirname, `../../fixtures/backups/format-${format}`)),
       "old",
     );
-    const { backups } = there.cluster.o.daemons[0]!.client;
+    const { backups } = there.cluster.options.daemons[0]!.client;
     const unchecked = { checked: false, warnings: [expect.stringContaining("Make a new backup")] };
     expect((await backups.list()).backups).toMatchObject([{ name: "old", rows: 100, ...unchecked }]);
     expect(await backups.get("old")).toMatchObject(unchecked);
@@ -108,7 +108,7 @@ test("an export of an unknown backup creates no directory", async () => {
 test("on a peer, an export refuses directories outside of the data root", async () => {
   const here = await cluster("here");
   await backedUp(here);
-  const peer = new Cluster({ ...here.cluster.o, dataRoot: join(dir.path(), "data") });
+  const peer = new Cluster({ ...here.cluster.options, dataRoot: join(dir.path(), "data") });
   for (const to of ["/root", join(dir.path(), "data-of-others"), join(dir.path(), "data/../out")]) {
     await expect(exportBackup(peer, "nightly", to)).rejects.toThrow("give a directory below it");
   }
@@ -230,7 +230,7 @@ describe("an import", () => {
   });
 
   test("refuses a path outside of the backup", async () => {
-    const { client } = there.cluster.o.daemons[0]!;
+    const { client } = there.cluster.options.daemons[0]!;
     const content = { stream: Readable.from([Buffer.from("x")]), bytes: 1 };
     await expect(client.backups.put("nightly", "../../etc/passwd", content)).rejects.toThrow("path");
   });

@@ -10,7 +10,7 @@ import { joinLine } from "../../../lib/cli/commands/join-token";
 import { UsageError } from "../../../lib/cli/exit";
 import { main } from "../../../lib/cli/main";
 import { createDraft, joinKeys, type JoinKeys, readDraft, removeDraft } from "../../../lib/cli/vm/admission";
-import { openDesk, refusal } from "../../../lib/cli/vm/cluster-desk";
+import { openAdmission, refusal } from "../../../lib/cli/vm/admission-client";
 import { readToken } from "../../../lib/cli/vm/read-token";
 import {
   checkedSpec,
@@ -307,7 +307,7 @@ describe("the token", () => {
   });
 
   test("is not sent to an address without a port", async () => {
-    await expect(openDesk("198.18.0.11", "t")).rejects.toThrow(/"198\.18\.0\.11" is not host:port/);
+    await expect(openAdmission("198.18.0.11", "t")).rejects.toThrow(/"198\.18\.0\.11" is not host:port/);
   });
 
   test("is refused with the reason, and what to do", async () => {

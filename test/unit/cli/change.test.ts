@@ -1,5 +1,5 @@
 import type { JoinTerms, SpecReply } from "../../../lib/api/wire";
-import { openDesk } from "../../../lib/cli/vm/cluster-desk";
+import { openAdmission } from "../../../lib/cli/vm/admission-client";
 import { comingPlace, takePlace, type ComingPlace, type PlaceOptions } from "../../../lib/cli/vm/place";
 import { planChange } from "../../../lib/plan/change";
 import { withoutPeer, withPeer, withPulsarOn, withVersion } from "../../../lib/cluster/edit";
@@ -107,8 +107,8 @@ describe("a VM that joins a formed cluster", () => {
   const asked = (): unknown[] => daemon.asked("POST /join/place").map(({ body }) => body);
   const coming = async (name: string, o: PlaceOptions = {}): Promise<ComingPlace> => {
     inForce(three);
-    const desk = await openDesk(daemon.endpoint, cluster.token);
-    return comingPlace(desk, terms, { self: { ...VM4, name }, o });
+    const admission = await openAdmission(daemon.endpoint, cluster.token);
+    return comingPlace(admission, terms, { self: { ...VM4, name }, o });
   };
 
   test("is added by a change of the cluster", async () => {

@@ -278,7 +278,7 @@ describe("a job", () => {
 test("on a peer, commands ask its own daemon with its certificate, and need no context", async () => {
   const config = terminal.peerConfig(cluster.ca.certPem, daemon.endpoint, await daemon.papers());
   const own = await localCluster(config);
-  expect(own.o.context).toBeUndefined();
+  expect(own.options.context).toBeUndefined();
   expect(await own.ask((client) => client.leader())).toEqual({ leader: cluster.leader });
 });
 

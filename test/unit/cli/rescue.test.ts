@@ -5,7 +5,7 @@ import type { NospaceReport, ReformPlan } from "../../../lib/api/rescue";
 import { newToken, tokenSha256 } from "../../../lib/api/token";
 import { listen } from "../../../lib/daemon/api/listen";
 import { type RescueActions, rescueRoutes } from "../../../lib/daemon/api/routes/rescue";
-import { RescueDesk } from "../../../lib/daemon/rescue/desk";
+import { RescueService } from "../../../lib/daemon/rescue/service";
 import { type CertifiedKey, createCa, issuePeerCert } from "../../../lib/pki";
 import { BadRequest } from "../../../lib/util/errors";
 import { createLog } from "../../../lib/util/log";
@@ -230,13 +230,13 @@ describe("the API", () => {
   test("refuses a rescue on a peer that doesn't belong to a cluster yet", async () => {
     const redactor = new Redactor();
     const log = createLog(redactor, () => undefined);
-    const desk = new RescueDesk({ log, redactor, cluster: () => undefined });
-    await expect(desk.reform({ cluster: "vectors" })).rejects.toThrow(
+    const service = new RescueService({ log, redactor, cluster: () => undefined });
+    await expect(service.reform({ cluster: "vectors" })).rejects.toThrow(
       "this peer doesn't belong to a cluster yet",
     );
-    await expect(desk.step("swap", { run: "20260102T030405Z-rescue-00000000" })).rejects.toThrow(
+    await expect(service.step("swap", { run: "20260102T030405Z-rescue-00000000" })).rejects.toThrow(
       /cluster yet/,
     );
-    expect(() => desk.step("swap", { run: "../../etc" })).toThrow();
+    expect(() => service.step("swap", { run: "../../etc" })).toThrow();
   });
 });

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from "../../../lib/cluster/spec";
-import { FirewallWatch } from "../../../lib/daemon/firewall/firewall-watch";
+import { FirewallReconciler } from "../../../lib/daemon/firewall/reconciler";
 import { HostFirewall } from "../../../lib/daemon/firewall/host-firewall";
 import { PeerAddresses } from "../../../lib/util/peer-addresses";
 import { peers, spec } from "../cluster/fixture";
@@ -29,7 +29,7 @@ function peer(...specs: ClusterSpec[]) {
   };
   let now = 0;
   const firewall = new HostFirewall("peer-1", nft);
-  const watch = new FirewallWatch({
+  const watch = new FirewallReconciler({
     firewall,
     specs: () => host.specs,
     isPaused: () => host.isPaused,

@@ -21,7 +21,7 @@ export class ImagePeer {
   /** Replaces the download from the registry. If it rejects, the pull fails. */
   pull: (onProgress: (at: string) => void) => Promise<void> = async () => undefined;
   /** How long to wait for other peers. Can be changed at any time. @default - as in a real cluster */
-  readonly limits: { beginMs?: number; patienceMs?: number } = {};
+  readonly limits: { beginMs?: number; stallTimeoutMs?: number } = {};
   copies!: ImageCopies;
   close!: () => Promise<void>;
 

@@ -113,7 +113,7 @@ test("pulls the image itself if the peer that it waits for hangs", async () => {
   const first = peers.find((peer) => peer.name === turnOf())!;
   first.offer.coming(image, "12 of 40 MiB");
   const other = peers.find((peer) => peer !== first)!;
-  other.limits.patienceMs = 3_000;
+  other.limits.stallTimeoutMs = 3_000;
   await get(other);
   expect(other.pulls).toEqual([image]);
 });

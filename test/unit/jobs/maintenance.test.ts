@@ -5,7 +5,7 @@ import type { ClusterSpec } from "../../../lib/cluster/spec";
 import { maintenance } from "../../../lib/daemon/jobs/types/maintenance";
 import { keys } from "../../../lib/daemon/store/keys";
 import type { CleanUpReport } from "../../../lib/daemon/tasks/clean-up";
-import { isWaste, oldLogs } from "../../../lib/daemon/tasks/waste";
+import { isGarbage, oldLogs } from "../../../lib/daemon/tasks/garbage";
 import type { ImageOnHost } from "../../../lib/docker/interface";
 import { specOf, temporaryDir } from "../daemon/support";
 import { type Peer, Peers, TestJob } from "./peers-support";
@@ -199,7 +199,7 @@ describe("images", () => {
     ["with another version of nginx", image(["nginx:1.27.0", "nginx@sha256:12"])],
     ["with another version from a registry with a port", image(["reg:5000/minio/minio:R0"])],
   ])("%s are removed", (_, found) => {
-    expect(isWaste(found, spec)).toBe(true);
+    expect(isGarbage(found, spec)).toBe(true);
   });
 
   test.each<[string, ImageOnHost]>([
@@ -213,7 +213,7 @@ describe("images", () => {
     ["that the cluster never uses", image(["postgres:16"])],
     ["that somebody has tagged for another use", image(["milvusdb/milvus:v2.3.4", "mine:1"])],
   ])("%s stay", (_, found) => {
-    expect(isWaste(found, spec)).toBe(false);
+    expect(isGarbage(found, spec)).toBe(false);
   });
 });
 

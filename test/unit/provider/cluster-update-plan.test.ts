@@ -8,7 +8,7 @@ import { CONFIG, peer, PEERS, pool } from "./cluster-config";
 import { planResource } from "./plan-resource";
 
 // These clusters run a version with known holes. cluster-plan.test.ts tests that warning.
-jest.mock("../../../lib/plan/holes", () => ({ knownHoles: () => [] }));
+jest.mock("../../../lib/plan/vulnerabilities", () => ({ knownVulnerabilities: () => [] }));
 
 /** The state after the cluster was created. */
 async function formed(change: object = {}): Promise<Fields> {

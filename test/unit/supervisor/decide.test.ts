@@ -256,7 +256,7 @@ describe("a coordinator that has lost its session", () => {
     const peer = new Peer();
     peer.options = { missing: new Map([["coord", "Pulsar on peer-2"]]) };
     for (let i = 0; i < 5; i += 1) expect(peer.look([lost], [event("coord", "start")], 40_000)).toEqual([]);
-    for (let i = 0; i < 5; i += 1) expect(peer.look([lost], [], 40_000)).toEqual(["kill coord"]);
+    for (let i = 0; i < 5; i += 1) expect(peer.look([lost], [], 40_000)).toEqual(["forceRestart coord"]);
     expect(peer.alerts[0]).toContain("no session in etcd: rootcoord");
   });
 

@@ -63,7 +63,7 @@ export async function testNewPeer(ctx: ChangeContext, name: string): Promise<voi
 async function testTarget(ctx: ChangeContext, peers: readonly string[]): Promise<void> {
   const { to } = ctx.params;
   if (!mayDiffer(to)) return probeFrom(ctx, peers);
-  const target = ctx.adapters.backups.target(to, (await ctx.secretsOf(to)).cluster, { patienceMs: 0 });
+  const target = ctx.adapters.backups.target(to, (await ctx.secretsOf(to)).cluster, { retryBudgetMs: 0 });
   const written = { peer: ctx.identity.name, word: randomUUID() };
   await withWord(target, written, ctx.signal, () => probeFrom(ctx, peers, written));
 }

@@ -4,7 +4,7 @@ import { goesBack } from "../../../plan/transition";
 import { specDigest } from "../../../util/digest";
 import { GIVEN_UP, keys } from "../../store/keys";
 import { NoQuorum } from "../../store/records";
-import { persist } from "../record";
+import { retryTransient } from "../record";
 import { type ChangeContext, type ChangeExecutor, refuseStale } from "./context";
 import { ServiceGate } from "./gate";
 import { forgetSecrets } from "./replace-secrets";
@@ -49,7 +49,7 @@ export const commit: ChangeExecutor = {
     await ctx.records.commit(changes).catch(async (error: unknown) => {
       if (!(error instanceof NoQuorum)) throw error;
       // The answer was lost, but the write may have succeeded.
-      if (!(await persist(() => isCommitted(ctx), { signal: ctx.signal, onProblem }))) throw error;
+      if (!(await retryTransient(() => isCommitted(ctx), { signal: ctx.signal, onProblem }))) throw error;
     });
     if (goesBack(ctx.params)) await forgetSecrets(ctx);
     ctx.log(`generation ${generation} is the current one`);

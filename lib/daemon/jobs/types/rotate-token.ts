@@ -2,7 +2,7 @@ import { z } from "zod";
 import { keys } from "../../store/keys";
 import { Changed, type TokenRecord } from "../../store/records";
 import { adoptToken, reportToken } from "../../tasks/credentials";
-import { persist } from "../record";
+import { retryTransient } from "../record";
 import { attempt } from "../steps";
 import type { JobContext, JobStep, JobType } from "../type";
 
@@ -74,7 +74,7 @@ const replace: JobStep<Params> = {
 /** Repeats the write until it is certain whether it was made, because the state of the job depends on it. */
 function commit(ctx: Context): Promise<TokenRecord> {
   const onProblem = (problem: string): void => ctx.detail(`etcd is asked again: ${problem}`);
-  return persist(() => commitOnce(ctx), { signal: ctx.signal, onProblem });
+  return retryTransient(() => commitOnce(ctx), { signal: ctx.signal, onProblem });
 }
 
 async function commitOnce(ctx: Context): Promise<TokenRecord> {

@@ -5,7 +5,7 @@ import { afterEvents, isLoop, NO_HISTORY, backoffMs, type History } from "./hist
 import { isInGracePeriod, isFull, evaluate, waitsFor, type Verdict, type Observation } from "./evaluate";
 import { BASE, VOTERS } from "./limits";
 
-export type Action = "restart" | "kill" | "start" | "stop" | "remove";
+export type Action = "restart" | "forceRestart" | "start" | "stop" | "remove";
 
 /** What to do about one component. */
 export interface Decision {
@@ -149,7 +149,7 @@ class ComponentDecision implements Decision {
       this.status = `starts after ${after}`;
       this.isStarting = true;
     } else if (act && this.seen.mode === "monitor") {
-      if (!this.history.noted) this.notes.push(`would ${act} ${this.service} on ${this.seen.node}: ${why}`);
+      if (!this.history.noted) this.notes.push(`would ${act === "forceRestart" ? "kill" : act} ${this.service} on ${this.seen.node}: ${why}`);
       this.history = { ...this.history, noted: true };
     } else if (act) {
       this.act(act, why);
@@ -159,7 +159,7 @@ class ComponentDecision implements Decision {
   private act(act: NonNullable<Verdict["act"]>, why: string): void {
     const { nowMs, limits } = this.seen;
     // An outage has ended its session, or taken something that it needs. That is not its fault, however often it happens.
-    const isItsFault = act !== "kill" && !isInGracePeriod(this.history, this.seen);
+    const isItsFault = act !== "forceRestart" && !isInGracePeriod(this.history, this.seen);
     if (isItsFault && isLoop(this.history.streak, limits)) {
       this.reportLoop(why);
       const seconds = Math.ceil(backoffMs(this.history.streak, nowMs, limits) / 1_000);

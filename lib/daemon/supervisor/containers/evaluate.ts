@@ -36,7 +36,7 @@ export interface Observation {
 export interface Verdict {
   readonly why: string;
   readonly fault?: Fault;
-  readonly act?: "restart" | "start" | "kill";
+  readonly act?: "restart" | "start" | "forceRestart";
   /** Components that start after this one have to wait. */
   readonly isStarting?: boolean;
   /** Somebody stopped it, so it stays stopped. */
@@ -52,7 +52,7 @@ export function evaluate(component: Component, history: History, seen: Observati
   if (phase === "paused" || phase === "removing") return { why: phase };
   if (phase === "restarting") return { why: "Docker is about to start it again", isStarting: true };
   if (phase !== "running") return evaluateStopped(component, history, seen);
-  if (component.isHung) return { why: "hung: no response, and no CPU time used", act: "kill" };
+  if (component.isHung) return { why: "hung: no response, and no CPU time used", act: "forceRestart" };
   if (isFull(component)) return { why: "etcd quota exceeded (NOSPACE); not restarting" };
   return health === "unhealthy"
     ? evaluateUnhealthy(component, history, seen)
@@ -97,7 +97,7 @@ function evaluateUnhealthy(
   const why = detail ? `unhealthy: ${detail}` : "unhealthy";
   const fault = faultAfter(history, "unhealthy", nowMs, limits.tickMs);
   // It doesn't recover when what it needs is back, and others may be waiting for it.
-  if (sessionLost && !hasJustStarted) return { why, fault, act: "kill" };
+  if (sessionLost && !hasJustStarted) return { why, fault, act: "forceRestart" };
   const need = waitsFor(service, seen);
   if (need !== undefined) return { why: `waits for ${need}` };
   if (hasJustStarted) return { why: "unhealthy, but has just started" };

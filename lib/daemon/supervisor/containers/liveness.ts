@@ -24,7 +24,7 @@ export class Liveness {
   private readonly suspects = new Map<string, Suspect>();
 
   constructor(
-    private readonly o: {
+    private readonly options: {
       readonly http: Pick<Http, "get">;
       readonly components: Pick<Components, "cpuNs">;
       readonly now: () => number;
@@ -61,7 +61,7 @@ export class Liveness {
     { service, health }: Component,
     isServing: boolean,
   ): Promise<void> {
-    const { http, components, now } = this.o;
+    const { http, components, now } = this.options;
     const url = urlOf(spec, self, service, isServing);
     const response = url && (await http.get(url, TIMEOUT_MS).catch((error: unknown) => error));
     // The port of a hung component is blocked, so its requests fail at once.

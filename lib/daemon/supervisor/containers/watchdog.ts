@@ -68,17 +68,19 @@ export class Watchdog {
   private history: ReadonlyMap<string, History> | undefined;
   private readonly busy = new Map<string, Promise<void>>();
   private readonly restarts = new Map<string, number>();
-  private readonly info = withoutRepeats((found) => this.o.log.info(`watchdog: ${found}`));
-  private readonly warn = withoutRepeats((why) => this.o.log.warn(`watchdog: can't save its state: ${why}`));
+  private readonly info = withoutRepeats((found) => this.options.log.info(`watchdog: ${found}`));
+  private readonly warn = withoutRepeats((why) =>
+    this.options.log.warn(`watchdog: can't save its state: ${why}`),
+  );
 
-  constructor(private readonly o: WatchdogOptions) {
-    this.docker = new DockerEvents(o.components);
-    this.beganMs = o.now();
+  constructor(private readonly options: WatchdogOptions) {
+    this.docker = new DockerEvents(options.components);
+    this.beganMs = options.now();
   }
 
   /** One pass; returns what it found, in one sentence. Does not wait for the actions that it starts. */
   async reconcile(context: Context): Promise<string> {
-    const { node, components: docker, holds, now, limits = LIMITS } = this.o;
+    const { node, components: docker, holds, now, limits = LIMITS } = this.options;
     const before = (this.history ??= await this.restore());
     const heldBy = (service: string): string | undefined =>
       holds.why(service) ?? context.heldBy(service) ?? (this.busy.has(service) ? "in progress" : undefined);
@@ -119,8 +121,8 @@ export class Watchdog {
 
   /** Starts an action at once, also for decisions that can't wait for a pass. Never rejects. */
   act(service: string, action: Action | "fence", reason: string): Promise<void> {
-    const { components, events, log } = this.o;
-    events.record(action === "kill" ? "force-restart" : action, service, reason);
+    const { components, events, log } = this.options;
+    events.record(action === "forceRestart" ? "force-restart" : action, service, reason);
     // A faulty node must not get the time of a planned drain.
     const grace = DRAINED_SERVICES.includes(service) ? DEFAULT_GRACE_SECONDS : undefined;
     const work =
@@ -138,8 +140,8 @@ export class Watchdog {
   }
 
   private async restore(): Promise<Map<string, History>> {
-    const { holds = [], containers = [] } = (await this.o.state.load()) ?? {};
-    this.o.holds.restore(holds);
+    const { holds = [], containers = [] } = (await this.options.state.load()) ?? {};
+    this.options.holds.restore(holds);
     const histories = containers.map(({ service, isHeld, ...saved }): [string, History] => [
       service,
       { ...NO_HISTORY, ...saved, seenUp: isHeld || saved.inBackoff },
@@ -154,15 +156,15 @@ export class Watchdog {
       const isHeld = heldBy(service) !== undefined || fault?.kind === "stopped";
       return { service, isHeld, inBackoff, streak };
     });
-    const saved = this.o.state.save({ holds: this.o.holds.active, containers });
+    const saved = this.options.state.save({ holds: this.options.holds.active, containers });
     this.warn(await saved.then(() => undefined, messageOf));
   }
 
   private carryOut({ service, alerts, notes, action, reason }: Decision, context: Context): void {
-    for (const note of notes) this.o.log.warn(note);
-    for (const alert of alerts) this.o.alerts.raise(alert);
+    for (const note of notes) this.options.log.warn(note);
+    for (const alert of alerts) this.options.alerts.raise(alert);
     if (alerts.length > 0) this.restarts.set(service, (this.restarts.get(service) ?? 0) + alerts.length);
-    if (action === "kill") context.onForceRestart?.(service);
+    if (action === "forceRestart") context.onForceRestart?.(service);
     if (action) void this.act(service, action, reason);
   }
 }

@@ -84,7 +84,7 @@ export class Isolation {
   private goodSinceMs: number | undefined;
   private lastHold = { ms: 0, atMs: -Infinity };
 
-  constructor(private readonly o: IsolationOptions) {}
+  constructor(private readonly options: IsolationOptions) {}
 
   isBlocked(peer: string): boolean {
     return this.blocked.has(peer);
@@ -105,13 +105,19 @@ export class Isolation {
   }
 
   async stop(spec: ClusterSpec): Promise<void> {
-    await this.o.tasks.settled(["nftables"]);
+    await this.options.tasks.settled(["nftables"]);
     if (this.loaded)
-      await this.o.block({ ...portsToBlock(spec), unreachable: [], isolated: [], local: [], avoided: [] });
+      await this.options.block({
+        ...portsToBlock(spec),
+        unreachable: [],
+        isolated: [],
+        local: [],
+        avoided: [],
+      });
   }
 
   private block(s: ClusterSnapshot, lost: ReadonlyMap<string, string>, out: string | undefined): void {
-    const { tasks, events, resolve, block } = this.o;
+    const { tasks, events, resolve, block } = this.options;
     const local = s.mayAct ? unfitComponents(s, this.isolatedMs) : new Map<string, string>();
     const peers = new Map(lost);
     // Both ends block, so that the isolation outlasts a restart of either daemon.
@@ -141,7 +147,7 @@ export class Isolation {
 
   /** Once per outage. Without an etcd quorum, as during an election, the next tick tries again. */
   private evict(s: ClusterSnapshot, peer: string, reason: string): void {
-    const { tasks, store, keys, events } = this.o;
+    const { tasks, store, keys, events } = this.options;
     if (this.evicted.has(peer)) return;
     tasks.run(`ending the sessions of ${peer}`, 0, async () => {
       const { address } = peerOf(s.spec, peer);
@@ -182,7 +188,7 @@ export class Isolation {
     expected: string,
     record?: OutOfServiceRecord,
   ): void {
-    const { tasks, store, keys, events } = this.o;
+    const { tasks, store, keys, events } = this.options;
     tasks.run(action, 0, async () => {
       const value = record && JSON.stringify(record);
       if (await store.commit([{ key: keys.outOfService, value, expected }])) events.record(action, peer, why);

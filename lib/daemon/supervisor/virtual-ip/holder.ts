@@ -65,19 +65,19 @@ export class Holder {
   private holder: string | undefined;
   private readonly sinceMs = new Map<string, number>();
 
-  constructor(private readonly o: HolderOptions) {
-    this.holds = o.address.isLocal();
+  constructor(private readonly options: HolderOptions) {
+    this.holds = options.address.isLocal();
     // Its port or its forwarding may have changed.
-    if (this.holds) o.tasks.run(MOVE_TASK, 0, () => o.address.add());
+    if (this.holds) options.tasks.run(MOVE_TASK, 0, () => options.address.add());
     const isEligible = (): Promise<boolean> => this.isEligible();
-    this.election = o.election({ ttlSeconds: TTL_SECONDS, isEligible, onChange: () => this.move() });
+    this.election = options.election({ ttlSeconds: TTL_SECONDS, isEligible, onChange: () => this.move() });
     this.election.start();
   }
 
   get report(): Report["virtualIp"] {
     // A success on the holder itself says nothing about the network.
     return {
-      address: this.o.ip,
+      address: this.options.ip,
       holds: this.holds,
       ready: this.isReady,
       reachable: this.holds && this.reachable ? undefined : this.reachable,
@@ -99,7 +99,7 @@ export class Holder {
     this.unfit = broken ?? this.whyOutranked(s, isSuspect);
     const isSettled = this.missed.address + this.missed.own === 0 && (this.holds || this.reachable);
     const intervalMs = !isSettled ? 0 : this.holds ? CHECK_MS.holder : CHECK_MS.standby;
-    if (!s.stopped) this.o.tasks.run(CHECK_TASK, intervalMs, () => this.check(s));
+    if (!s.stopped) this.options.tasks.run(CHECK_TASK, intervalMs, () => this.check(s));
     this.checkDuplicates(s);
     this.move();
   }
@@ -108,8 +108,8 @@ export class Holder {
   async stop(stays: boolean): Promise<void> {
     const { s } = this;
     this.s = undefined;
-    await this.o.tasks.settled([MOVE_TASK, CHECK_TASK]);
-    if (this.holds && (!stays || (s && !(await this.acceptsLocally(s))))) await this.o.address.remove();
+    await this.options.tasks.settled([MOVE_TASK, CHECK_TASK]);
+    if (this.holds && (!stays || (s && !(await this.acceptsLocally(s))))) await this.options.address.remove();
     await this.election.stop();
   }
 
@@ -117,7 +117,7 @@ export class Holder {
     if (s.stopped) return "the cluster is stopped";
     if (out === s.self) return "this peer is out of service";
     if (!reachesMajority(s)) return "this peer can't reach a majority";
-    const held = this.o.holds.active.find(({ service }) => DATA_PATH.includes(service));
+    const held = this.options.holds.active.find(({ service }) => DATA_PATH.includes(service));
     if (held) return `${held.service}: ${held.reason}`;
     return this.missed.own >= MISSES ? "its load balancer accepts no connections" : undefined;
   }
@@ -146,7 +146,7 @@ export class Holder {
 
   private move(): void {
     const { s, election } = this;
-    const { tasks, address, events, alerts, ip } = this.o;
+    const { tasks, address, events, alerts, ip } = this.options;
     if (!s) return;
     const release = this.holds ? this.whyRelease(s) : undefined;
     if (release === undefined && (this.holds || election.term() === undefined)) return;
@@ -174,13 +174,13 @@ export class Holder {
     const { s } = this;
     if (!s || this.holds) return this.holds && this.duplicates === 0;
     if (s.paused || this.unfit !== undefined) return false;
-    const [accepts, isTaken] = await Promise.all([this.acceptsLocally(s), this.o.address.isTaken()]);
+    const [accepts, isTaken] = await Promise.all([this.acceptsLocally(s), this.options.address.isTaken()]);
     return accepts && !isTaken;
   }
 
   /** Connects like a client. If that fails on the holder, something may have removed the address or its rules. */
   private async check(s: ClusterSnapshot): Promise<void> {
-    const { connect, address, ip, events, tasks } = this.o;
+    const { connect, address, ip, events, tasks } = this.options;
     const { holds, holder } = this;
     const found = await connect(ip, s.spec.ports.lb);
     if (holds !== this.holds || holder !== this.holder) return;
@@ -201,7 +201,7 @@ export class Holder {
 
   /** Another peer may have taken the address while this VM was paused, or kept it through a partition while its daemon was down. */
   private checkDuplicates(s: ClusterSnapshot): void {
-    const { tasks, address } = this.o;
+    const { tasks, address } = this.options;
     const unreachable = unreachablePeers(s);
     const hasUnknown = [...s.unresponsive.keys()].some((peer) => !unreachable.includes(peer));
     const isShared = addressReports(s).some(([peer, { holds }]) => holds && peer !== s.self);
@@ -223,7 +223,7 @@ export class Holder {
   }
 
   private async acceptsLocally({ spec }: ClusterSnapshot): Promise<boolean> {
-    return (await this.o.connect("127.0.0.1", spec.ports.lb)) === "accepted";
+    return (await this.options.connect("127.0.0.1", spec.ports.lb)) === "accepted";
   }
 
   /** Whether a condition has been true for some time. */

@@ -48,7 +48,7 @@ export class HostAddress {
 
   constructor(
     private readonly ip: VirtualIp,
-    private readonly o: HostAddressOptions = {},
+    private readonly options: HostAddressOptions = {},
   ) {
     this.isV6 = isIPv6(ip.address);
     this.family = this.isV6 ? "ip6" : "ip";
@@ -63,7 +63,7 @@ export class HostAddress {
 
   /** Idempotent. */
   async add(): Promise<void> {
-    const { marker, forwardTo } = this.o;
+    const { marker, forwardTo } = this.options;
     const place = [this.single, "dev", this.interface().name];
     if (forwardTo) await nft(this.rules(await forwardTo()));
     else this.stopForwarding();
@@ -80,7 +80,7 @@ export class HostAddress {
         // yieldToDuplicate may have been faster.
         if (this.isLocal()) throw error;
       });
-    if (this.o.marker) await rm(this.o.marker, { force: true });
+    if (this.options.marker) await rm(this.options.marker, { force: true });
     this.stopForwarding();
   }
 

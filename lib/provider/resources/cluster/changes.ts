@@ -140,6 +140,6 @@ function instanceOf(id: string | undefined, there: PeerSpec, before: string | un
   // If the state has no milvus_peer for a member, a new one is for the member's current VM.
   if (!before) return there.instance;
   if (id === undefined) return YET_TO_COME;
-  // An id without a third part is that of the current VM: see peer/standing.ts.
+  // An id without a third part is that of the current VM: see peer/membership.ts.
   return id === before ? there.instance : (id.split("/")[2] ?? there.instance);
 }

@@ -5,7 +5,7 @@ import { checkNewPeerName } from "../../../cluster/validators";
 import { clientEndpoint } from "../../../cluster/virtual-ip";
 import { openPortsWarnings } from "../../../plan/firewall";
 import { formSteps } from "../../../plan/form";
-import { knownHoles } from "../../../plan/holes";
+import { knownVulnerabilities } from "../../../plan/vulnerabilities";
 import { links, summary } from "../../../plan/summary";
 import { hasUnknown, UNKNOWN, type Diagnostics, type DraftModel, type PlanContext } from "../../framework";
 import {
@@ -52,7 +52,7 @@ export function planCluster(c: PlanContext<ClusterAttributes>): void {
   if (c.prior === null || mustCheckOutsideSecrets(c.planned, c.prior))
     c.diagnostics.add(...secretProblems(c.planned, wanted.input));
   if (!spec) return;
-  report(c.diagnostics, [...openPortsWarnings(spec), ...knownHoles(spec)]);
+  report(c.diagnostics, [...openPortsWarnings(spec), ...knownVulnerabilities(spec)]);
   if (c.prior === null) planCreation(c, spec, wanted);
   else if (!wanted.addressesKnown || hasUnseenVm(c.planned, startOf(c.private, c.prior)?.spec ?? spec))
     leaveOpen(c);

@@ -3,7 +3,7 @@ import type { DriftReply, StatusReply } from "../../../api/wire";
 import type { ClusterSpec } from "../../../cluster/spec";
 import type { Loaded } from "../../../plan/crowded";
 import { driftText, type Drift } from "../../../plan/drift";
-import { knownHoles } from "../../../plan/holes";
+import { knownVulnerabilities } from "../../../plan/vulnerabilities";
 import { lostWithoutDaemon, pathsToLookAt, renderedPaths } from "../../../plan/lost";
 import { outdated } from "../../../plan/shown-files";
 import { thinText } from "../../../plan/resilience";
@@ -167,7 +167,10 @@ async function loadedNow(sessions: readonly PeerSession[]): Promise<readonly Loa
 function warnOpenPorts({ diagnostics }: Context, spec: ClusterSpec, { peers }: StatusReply): void {
   const failed = peerErrors(peers, "firewallError");
   if (failed.length === 0) return;
-  const exposed = knownHoles({ ...spec, security: { ...spec.security, internalPorts: "open" } }, spec);
+  const exposed = knownVulnerabilities(
+    { ...spec, security: { ...spec.security, internalPorts: "open" } },
+    spec,
+  );
   const effect =
     "Anybody who can reach these peers may be able to read and delete all data. See docs/guides/hardening.md.";
   const lines = [...failed, effect, ...exposed.map(({ message }) => message.replace(/ To close them.*/, ""))];

@@ -31,7 +31,7 @@ interface Brought {
 const ASK_MS = 10_000;
 const BUSY_MS = 2_000;
 /** How long to wait while every peer that has the image is busy giving it to others. */
-const PATIENCE_MS = 10 * 60_000;
+const WAIT_TIMEOUT_MS = 10 * 60_000;
 /** This process prepares all peers of one apply. */
 const first = new FirstOne();
 
@@ -82,7 +82,7 @@ async function copied(
   sources: readonly ImageSource[],
 ): Promise<ImageResult | undefined> {
   const { copyImage } = await import("../../../host/index.js");
-  const end = performance.now() + PATIENCE_MS;
+  const end = performance.now() + WAIT_TIMEOUT_MS;
   while (sources.length > 0 && performance.now() < end) {
     const answers = await Promise.all(
       sources.map(async (from) => ({ from, state: await stateAt(from, reference) })),

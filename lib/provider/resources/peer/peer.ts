@@ -9,7 +9,7 @@ import { factsModel, inspect, prepare } from "./prepare";
 import { removePeer } from "./remove";
 import { peerAttributes, type PeerModel } from "./schema";
 import { inTurn, reachKnown } from "./session";
-import { claimed, memberId, recognised } from "./standing";
+import { claimed, memberId, recognised } from "./membership";
 import { updatePeer } from "./update";
 
 type Peer = typeof peerAttributes;

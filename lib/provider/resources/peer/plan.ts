@@ -1,7 +1,7 @@
 import { withoutPort } from "../../../cluster/host";
 import { type Draft, hasUnknown, type PlanContext, UNKNOWN, type Value } from "../../framework";
 import type { peerAttributes, PeerModel } from "./schema";
-import { planCreation, wasReinstalled } from "./standing";
+import { planCreation, wasReinstalled } from "./membership";
 
 type Peer = typeof peerAttributes;
 type Name = keyof Peer & string;

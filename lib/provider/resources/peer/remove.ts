@@ -3,7 +3,7 @@ import type { StateContext } from "../../framework";
 import { LOOK_SECONDS, type PeerSession } from "../peer-session";
 import type { peerAttributes } from "./schema";
 import { inTurn, OUT_OF_REACH, reachKnown } from "./session";
-import { isAnothers, type Standing, standingOf } from "./standing";
+import { isAnothers, type MembershipStatus, membershipOf } from "./membership";
 
 type Peer = StateContext<typeof peerAttributes>;
 
@@ -46,7 +46,7 @@ async function whyKept({ state, private: own }: Peer, session: PeerSession): Pro
   // The record may be on a disk that isn't mounted.
   const forgot = own.member === true && !occupant.state;
   if (forgot && (occupant.identity || (await mayRunComponents(host)))) return KEPT.unclear;
-  const { kind } = await standingOf(session, occupant, state);
+  const { kind } = await membershipOf(session, occupant, state);
   return (kind === "member" || kind === "last") && occupant.unrecorded ? undefined : KEPT[kind];
 }
 
@@ -60,7 +60,7 @@ async function mayRunComponents(host: Host): Promise<boolean> {
 const BY_HAND =
   "Terraform forgets this milvus_peer. If nobody needs what is on the VM, run milvus-onprem teardown there.";
 
-const KEPT: Readonly<Record<Standing["kind"], Kept | undefined>> = {
+const KEPT: Readonly<Record<MembershipStatus["kind"], Kept | undefined>> = {
   none: undefined,
   former: undefined,
   forming: undefined,

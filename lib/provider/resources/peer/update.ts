@@ -6,7 +6,7 @@ import { endpointChangedBetween, jumpChangedBetween, OF_THE_IDENTITY } from "./p
 import { inspect, prepare } from "./prepare";
 import { namesOf, peerAttributes, type PeerModel } from "./schema";
 import { inTurn, OUT_OF_REACH } from "./session";
-import { claimed, isForeign } from "./standing";
+import { claimed, isForeign } from "./membership";
 
 type Peer = UpdateContext<typeof peerAttributes>;
 

@@ -72,7 +72,7 @@ export class Vm extends FakeComponents {
     });
   }
 
-  override async kill(service: string): Promise<void> {
+  override async forceRestart(service: string): Promise<void> {
     this.asked.push(`kill ${service}`);
     this.stopByHand(service);
     this.run(service);

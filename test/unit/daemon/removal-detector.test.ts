@@ -1,4 +1,4 @@
-import { RemovalWatch } from "../../../lib/daemon/identity/removal-watch";
+import { RemovalDetector } from "../../../lib/daemon/identity/removal-detector";
 import type { ClusterSpec } from "../../../lib/cluster/spec";
 import { soon } from "./jobs-support";
 import { identityOf, specOf } from "./support";
@@ -17,8 +17,8 @@ const moved = {
 function peer3(
   answers: Record<string, { spec: ClusterSpec; generation: number }>,
   onRemoved: (generation: number) => void = () => undefined,
-): RemovalWatch {
-  return new RemovalWatch({
+): RemovalDetector {
+  return new RemovalDetector({
     identity: identityOf("/data", "peer-3"),
     own: () => ({ spec, generation: 2 }),
     ask: async ({ name }) => answers[name] ?? Promise.reject(new Error("no answer")),
@@ -49,7 +49,7 @@ test.each([
   ["was undone", { spec: without("peer-3"), generation: 3 }, 3],
   ["has succeeded", { spec, generation: 4 }, undefined],
 ])("a peer that returns after it went down during its join: the join %s", async (_, answer, expected) => {
-  const watch = new RemovalWatch({
+  const watch = new RemovalDetector({
     identity: identityOf("/data", "peer-3"),
     own: () => ({ spec, generation: 0 }),
     ask: async () => answer,

@@ -1,4 +1,4 @@
-interface LifelineOptions {
+interface KeepaliveOptions {
   /** Milliseconds between two questions. */
   readonly everyMs: number;
   /** Questions in a row that may stay unanswered. */
@@ -15,12 +15,12 @@ interface LifelineOptions {
  *
  * It counts unanswered questions, not time. So a process that was paused doesn't mistake its own pause for silence.
  */
-export class Lifeline {
+export class Keepalive {
   private readonly timer: NodeJS.Timeout;
   private unanswered = 0;
 
-  constructor(private readonly o: LifelineOptions) {
-    this.timer = setInterval(() => this.tick(), o.everyMs).unref();
+  constructor(private readonly options: KeepaliveOptions) {
+    this.timer = setInterval(() => this.tick(), options.everyMs).unref();
   }
 
   readonly heard = (): void => {
@@ -30,12 +30,12 @@ export class Lifeline {
   readonly stop = (): void => clearInterval(this.timer);
 
   private tick(): void {
-    if (this.unanswered < this.o.misses) {
+    if (this.unanswered < this.options.misses) {
       this.unanswered += 1;
-      return this.o.ask();
+      return this.options.ask();
     }
     this.stop();
-    this.o.onLost();
+    this.options.onLost();
   }
 }
 
@@ -49,11 +49,11 @@ export const SIGN_MS = 7_000;
  * quiet component logs nothing for days. Returns a function that stops it.
  */
 export function followDaemon(answers: () => Promise<boolean>, onLost: (reason: Error) => void): () => void {
-  const lifeline: Lifeline = new Lifeline({
+  const keepalive: Keepalive = new Keepalive({
     everyMs: EVERY_MS,
     misses: MISSES,
-    ask: () => void answers().then((yes) => yes && lifeline.heard()),
+    ask: () => void answers().then((yes) => yes && keepalive.heard()),
     onLost: () => onLost(new Error(`it has not answered for ${(EVERY_MS * (MISSES + 1)) / 1_000} s`)),
   });
-  return lifeline.stop;
+  return keepalive.stop;
 }

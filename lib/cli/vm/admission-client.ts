@@ -8,7 +8,7 @@ import { UsageError } from "../exit";
 import { moment } from "../format";
 
 /** The daemon that admits peers. It has proved that it belongs to the token's cluster. */
-export interface ClusterDesk {
+export interface AdmissionClient {
   readonly daemon: DaemonClient;
   readonly caPem: string;
   readonly token: string;
@@ -17,7 +17,7 @@ export interface ClusterDesk {
 }
 
 /** Until the token's pin has confirmed the cluster's CA, nothing but the request for that CA is sent. */
-export async function openDesk(text: string, token: string): Promise<ClusterDesk> {
+export async function openAdmission(text: string, token: string): Promise<AdmissionClient> {
   const parsed = parseEndpoint(text);
   if (!parsed)
     throw new UsageError(`"${text}" is not host:port; give the address and port that init has printed`);
@@ -32,12 +32,12 @@ export async function openDesk(text: string, token: string): Promise<ClusterDesk
 /** Explains an error of the cluster to the user who joins a VM. `next` says what has changed, or what to do next. */
 export async function refusal(
   error: unknown,
-  desk: Pick<ClusterDesk, "daemon" | "token">,
+  admission: Pick<AdmissionClient, "daemon" | "token">,
   next = "nothing has been changed",
 ): Promise<Error> {
   if (!(error instanceof DaemonError)) return error as Error;
   if (error.status === 401 || error.status === 429) {
-    const why = await whyRefused(desk);
+    const why = await whyRefused(admission);
     return new Error(`${error.peer}: the cluster refuses this token: ${why}; ${next}`);
   }
   if (error.status === 404)
@@ -48,7 +48,7 @@ export async function refusal(
   return error;
 }
 
-async function whyRefused({ daemon, token }: Pick<ClusterDesk, "daemon" | "token">): Promise<string> {
+async function whyRefused({ daemon, token }: Pick<AdmissionClient, "daemon" | "token">): Promise<string> {
   const end = joinTokenEnd(token);
   if (end === undefined) return "it was rotated, or mistyped";
   const another = "make another one on a peer with `milvus-onprem join-token`";

@@ -1,6 +1,6 @@
 import { DaemonError } from "../../../lib/api/client";
 import type { Occupant } from "../../../lib/host";
-import { standingOf } from "../../../lib/provider/resources/peer/standing";
+import { membershipOf } from "../../../lib/provider/resources/peer/membership";
 import type { PeerSession } from "../../../lib/provider/resources/peer-session";
 
 const PEERS = [1, 2, 3].map((n) => ({ name: `peer-${n}`, address: `198.18.0.1${n}` }));
@@ -18,7 +18,7 @@ const inNone = new DaemonError("peer", 409, {
 });
 
 /** `answers` has, for each of the other peers, the names of the current members or an error. */
-async function standing(occupant: Occupant, ...answers: readonly Answer[]): Promise<string> {
+async function membership(occupant: Occupant, ...answers: readonly Answer[]): Promise<string> {
   const daemonOf = ({ name }: { name: string }): object => ({
     spec: async () => {
       const answer = answers[PEERS.findIndex((peer) => peer.name === name)]!;
@@ -26,7 +26,7 @@ async function standing(occupant: Occupant, ...answers: readonly Answer[]): Prom
       return { spec: { peers: PEERS.filter((peer) => answer.includes(peer.name)) } };
     },
   });
-  return (await standingOf({ daemonOf } as unknown as PeerSession, occupant, THIRD)).kind;
+  return (await membershipOf({ daemonOf } as unknown as PeerSession, occupant, THIRD)).kind;
 }
 
 const unnamed: Occupant = { ...member, identity: undefined };
@@ -51,5 +51,5 @@ test.each<[string, string, Occupant, Answer[]]>([
   ["forming", "it is forming the cluster, and so are all others", forming, [inNone, inNone]],
   ["member", "it is forming the cluster, and one of the others is down", forming, [inNone, away]],
 ])("%s: %s", async (kind, _why, occupant, answers) => {
-  expect(await standing(occupant, ...answers)).toBe(kind);
+  expect(await membership(occupant, ...answers)).toBe(kind);
 });

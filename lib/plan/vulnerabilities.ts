@@ -1,11 +1,15 @@
 import { ETCD_IMAGE } from "../cluster/etcd";
-import { HOLES, type AffectedVersions, type Hole } from "../cluster/families/holes";
+import {
+  VULNERABILITIES,
+  type AffectedVersions,
+  type Vulnerability,
+} from "../cluster/families/vulnerabilities";
 import { hasFirewall } from "../cluster/firewall";
 import { minioOf } from "../cluster/pool";
 import type { ClusterSpec, Problem } from "../cluster/spec";
 
 interface Program {
-  readonly of: Hole["of"];
+  readonly of: Vulnerability["of"];
   readonly name: string;
   /** What to change in the program. */
   readonly path: string;
@@ -25,42 +29,46 @@ const PROGRAMS: readonly Program[] = [
 ];
 
 /** Warns of known security holes that matter in this cluster, once for each program; with `before`, only if the change opens one. */
-export function knownHoles(spec: ClusterSpec, before?: ClusterSpec): Problem[] {
+export function knownVulnerabilities(spec: ClusterSpec, before?: ClusterSpec): Problem[] {
   return PROGRAMS.flatMap((program) => {
-    const open = openHoles(program, spec);
-    const known = before ? openHoles(program, before) : [];
-    return open.every((hole) => known.includes(hole)) ? [] : [warningOf(program, spec, open)];
+    const open = openVulnerabilities(program, spec);
+    const known = before ? openVulnerabilities(program, before) : [];
+    return open.every((vulnerability) => known.includes(vulnerability))
+      ? []
+      : [warningOf(program, spec, open)];
   });
 }
 
-function openHoles(program: Program, spec: ClusterSpec): readonly Hole[] {
+function openVulnerabilities(program: Program, spec: ClusterSpec): readonly Vulnerability[] {
   const version = versionOf(program, spec);
   if (version === undefined || (program.of === "minio" && !minioOf(spec))) return [];
-  const holes = HOLES.filter(({ of, affected }) => of === program.of && affected.some(includes(version)));
-  return holes.filter((hole) => matters(hole, spec));
+  const vulnerabilities = VULNERABILITIES.filter(
+    ({ of, affected }) => of === program.of && affected.some(includes(version)),
+  );
+  return vulnerabilities.filter((vulnerability) => matters(vulnerability, spec));
 }
 
 const versionOf = ({ of, image }: Program, { images }: ClusterSpec): string | undefined =>
   image.exec(images[of])?.[1];
 
-function matters({ matters: when, of }: Hole, spec: ClusterSpec): boolean {
+function matters({ matters: when, of }: Vulnerability, spec: ClusterSpec): boolean {
   const { authentication, metricsNetworks = [] } = spec.security;
   if (when === "passwords") return authentication;
   return when === "always" || !hasFirewall(spec) || (of === "milvus" && metricsNetworks.length > 0);
 }
 
-function warningOf(program: Program, spec: ClusterSpec, holes: readonly Hole[]): Problem {
+function warningOf(program: Program, spec: ClusterSpec, vulnerabilities: readonly Vulnerability[]): Problem {
   const { name, path } = program;
   const version = versionOf(program, spec)!;
   const closing = hasFirewall(spec)
     ? "remove security.metricsNetworks"
     : 'set security.internalPorts to "closed"';
-  const known = holes.map(({ id, what }) => `${what} (${id})`).join("; ");
-  const fixes = holes.flatMap(({ affected }) => affected.find(includes(version))?.fixedIn ?? []);
+  const known = vulnerabilities.map(({ id, what }) => `${what} (${id})`).join("; ");
+  const fixes = vulnerabilities.flatMap(({ affected }) => affected.find(includes(version))?.fixedIn ?? []);
   const newest = fixes.sort(compare).at(-1);
   const advice = [
     ...(newest === undefined ? [] : [`use ${newest} or newer`]),
-    ...(holes.some((hole) => hole.matters === "open ports") ? [closing] : []),
+    ...(vulnerabilities.some((vulnerability) => vulnerability.matters === "open ports") ? [closing] : []),
   ].join(", and ");
   const message = `${name} ${version} has known security holes: ${known}. To close them, ${advice}`;
   return { severity: "warning", path, message, lasting: true };

@@ -10,7 +10,7 @@ import type { ClusterSpec } from "../../cluster/spec";
 import type { ImageOnHost, Images } from "../../docker/interface";
 
 /** Something on a peer that nobody needs any more. */
-export interface Waste {
+export interface Garbage {
   readonly kind: "image" | "log" | "leftover" | "snapshot";
   /** A path, or the names of an image. */
   readonly name: string;
@@ -29,18 +29,18 @@ const DRAFT = /\.[0-9a-f]{12}$/;
 const ROTATED = /-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d+\.log(\.gz)?$/;
 
 /** Snapshots of etcd beyond the newest `keep`. */
-export async function wasteSnapshots(dataRoot: string, keep: number): Promise<Waste[]> {
+export async function oldSnapshots(dataRoot: string, keep: number): Promise<Garbage[]> {
   const dir = new SnapshotDir(dataRoot);
   return beyond(await dir.list(), keep).map(({ name, bytes }) =>
-    fileWaste("snapshot", join(dir.path, name), bytes),
+    fileGarbage("snapshot", join(dir.path, name), bytes),
   );
 }
 
 /** Files that were being written when a daemon was killed. */
-export async function leftovers(dataRoot: string, configDir: string): Promise<Waste[]> {
+export async function leftovers(dataRoot: string, configDir: string): Promise<Garbage[]> {
   const snapshots = new SnapshotDir(dataRoot);
   const parts = (await snapshots.leftovers()).map(({ name, bytes }) =>
-    fileWaste("leftover", join(snapshots.path, name), bytes),
+    fileGarbage("leftover", join(snapshots.path, name), bytes),
   );
   const dirs = [configDir, join(configDir, "rendered"), join(configDir, "tls"), join(dataRoot, "daemon")];
   const drafts = await Promise.all(dirs.map((dir) => oldFiles("leftover", dir, DRAFT, DEAD_MS)));
@@ -51,7 +51,7 @@ export async function leftovers(dataRoot: string, configDir: string): Promise<Wa
  * Milvus' rotated log files. It writes log files only where `log.file.rootPath` is set to a directory of its data. What containers print
  * needs no care: the engine keeps at most 30 MB for each.
  */
-export async function oldLogs(spec: ClusterSpec, dataRoot: string, days: number): Promise<Waste[]> {
+export async function oldLogs(spec: ClusterSpec, dataRoot: string, days: number): Promise<Garbage[]> {
   const root = spec.config["log.file.rootPath"];
   if (typeof root !== "string" || !`${posix.normalize(root)}/`.startsWith(`${MILVUS_DATA}/`)) return [];
   const below = posix.relative(MILVUS_DATA, root);
@@ -60,17 +60,22 @@ export async function oldLogs(spec: ClusterSpec, dataRoot: string, days: number)
   return (await Promise.all(dirs.map((dir) => oldFiles("log", dir, ROTATED, days * DAY_MS)))).flat();
 }
 
-async function oldFiles(kind: Waste["kind"], dir: string, pattern: RegExp, ageMs: number): Promise<Waste[]> {
+async function oldFiles(
+  kind: Garbage["kind"],
+  dir: string,
+  pattern: RegExp,
+  ageMs: number,
+): Promise<Garbage[]> {
   const names = (await readdir(dir).catch(() => [])).filter((name) => pattern.test(name)).sort();
   const found = names.map(async (name) => {
     const path = join(dir, name);
     const at = await stat(path).catch(() => undefined);
-    return at?.isFile() && Date.now() - at.mtimeMs > ageMs ? [fileWaste(kind, path, at.size)] : [];
+    return at?.isFile() && Date.now() - at.mtimeMs > ageMs ? [fileGarbage(kind, path, at.size)] : [];
   });
   return (await Promise.all(found)).flat();
 }
 
-function fileWaste(kind: Waste["kind"], name: string, bytes: number): Waste {
+function fileGarbage(kind: Garbage["kind"], name: string, bytes: number): Garbage {
   const remove = async (): Promise<boolean> => {
     await rm(name, { force: true });
     return true;
@@ -78,9 +83,9 @@ function fileWaste(kind: Waste["kind"], name: string, bytes: number): Waste {
   return { kind, name, bytes, remove };
 }
 
-export async function wasteImages(spec: ClusterSpec, images: Images): Promise<Waste[]> {
+export async function unusedImages(spec: ClusterSpec, images: Images): Promise<Garbage[]> {
   return (await images.list())
-    .filter((image) => isWaste(image, spec))
+    .filter((image) => isGarbage(image, spec))
     .map(({ id, references, bytes }) => ({
       kind: "image",
       name: references.join(", ") || id,
@@ -93,7 +98,7 @@ export async function wasteImages(spec: ClusterSpec, images: Images): Promise<Wa
  * Whether an image may be removed: it has no name, or is another version of an image that the cluster uses. Images that a container was
  * made from, or that the spec names, stay. All other images on the host belong to somebody else.
  */
-export function isWaste({ references, used }: ImageOnHost, spec: ClusterSpec): boolean {
+export function isGarbage({ references, used }: ImageOnHost, spec: ClusterSpec): boolean {
   const own = Object.values(spec.images as unknown as Record<string, string>);
   const wanted = [...own, milvusBackupImage(spec)].map(plain);
   if (used || references.some((r) => wanted.includes(plain(r)))) return false;

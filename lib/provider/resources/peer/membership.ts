@@ -20,7 +20,7 @@ import { type Reachable, withSession } from "./session";
  * - `foreign`: it belongs to another cluster.
  * - `unclear`: it belongs to a cluster, but nobody can say to which.
  */
-export interface Standing {
+export interface MembershipStatus {
   readonly kind: "none" | "member" | "former" | "last" | "forming" | "foreign" | "unclear";
   /** Which member it is. */
   readonly as?: PeerAddress;
@@ -29,11 +29,11 @@ export interface Standing {
 type Described = Pick<PeerModel, "cluster_id" | "address">;
 
 /** Reads the VM's own record, which survives the loss of its daemon and configuration, and asks the other peers. */
-export async function standingOf(
+export async function membershipOf(
   session: PeerSession,
   occupant: Occupant,
   { cluster_id, address }: Described,
-): Promise<Standing> {
+): Promise<MembershipStatus> {
   const { identity, state, peers } = occupant;
   if (isForeign(occupant, cluster_id)) return { kind: "foreign" };
   // A VM that is about to form or join a cluster is not a member yet, but the others may depend on it already.
@@ -120,7 +120,7 @@ interface Recognised {
 export async function recognised(session: PeerSession, peer: Wanted): Promise<Recognised | undefined> {
   const { occupantOf } = await import("../../../host/index.js");
   const occupant = await occupantOf(await session.host(), peer.data_root);
-  const { kind, as } = await standingOf(session, occupant, peer);
+  const { kind, as } = await membershipOf(session, occupant, peer);
   if (kind === "unclear") throw unclear(peer);
   if ((kind !== "member" && kind !== "forming") || !as) return undefined;
   if (isSamePlace(as, peer)) return { stays: kind === "member" && !occupant.unrecorded };

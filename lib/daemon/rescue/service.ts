@@ -24,7 +24,7 @@ import { reform } from "./reform";
 import { RESCUE_STEPS, type RescueStep, type StepParams } from "./steps";
 import { logStatus, moveLog } from "./woodpecker-log";
 
-export interface RescueDeskOptions {
+export interface RescueServiceOptions {
   readonly log: Log;
   readonly redactor: Redactor;
   /** Undefined while this peer is in no cluster. */
@@ -44,11 +44,11 @@ interface Tools {
 }
 
 /** Repairs etcd when a user asks any peer for it. This can't be a job: without etcd, no leader could run it. */
-export class RescueDesk {
+export class RescueService {
   private readonly turn: RescueTurn = {};
   private busy: string | undefined;
 
-  constructor(private readonly o: RescueDeskOptions) {}
+  constructor(private readonly options: RescueServiceOptions) {}
 
   nospace(): Promise<NospaceReport> {
     return this.with((tools) => reportNospace(nospaceOf(tools)));
@@ -75,7 +75,7 @@ export class RescueDesk {
         const { refusal } = planOf(found, o);
         if (refusal !== undefined) throw new Conflict(refusal);
         const [run, request] = [newRun(), effectiveOptions(found, o)];
-        const seenRevision = Number(this.o.cluster()?.records?.cached?.revision ?? 0);
+        const seenRevision = Number(this.options.cluster()?.records?.cached?.revision ?? 0);
         const move = movesLog(found, request)
           ? () => moveLog(tools.ctx, run, this.signalOf(run), say)
           : undefined;
@@ -104,7 +104,7 @@ export class RescueDesk {
 
   private async inspect({ ctx, peers }: Tools, { from }: PlanOptions): Promise<Found> {
     const [found, log] = await Promise.all([peers.look(from), logStatus(ctx)]);
-    const specRevision = Number(this.o.cluster()?.records?.cached?.spec?.modRevision ?? 0);
+    const specRevision = Number(this.options.cluster()?.records?.cached?.spec?.modRevision ?? 0);
     return { cluster: ctx.spec.name, ...found, log, specRevision };
   }
 
@@ -118,7 +118,7 @@ export class RescueDesk {
     if (this.busy !== undefined)
       throw new Conflict(`${this.busy} is already running on this peer: see milvus-onprem logs daemon`);
     this.busy = what;
-    const { log, redactor } = this.o;
+    const { log, redactor } = this.options;
     return async (say) => {
       const both: Say = (sentence) => {
         log.info({ rescue: what }, sentence);
@@ -144,7 +144,7 @@ export class RescueDesk {
 
   private context(): TaskContext {
     // Nothing aborts this signal, because the work continues without the client.
-    const found = this.o.cluster()?.taskContext(new AbortController().signal);
+    const found = this.options.cluster()?.taskContext(new AbortController().signal);
     if (!found) throw new Conflict("this peer doesn't belong to a cluster yet");
     return found;
   }
@@ -152,9 +152,11 @@ export class RescueDesk {
   private async with<T extends object>(work: (tools: Tools) => Promise<T>): Promise<T> {
     const ctx = this.context();
     const admin = adminOf(ctx);
-    const member = new RescueMember({ ...this.o, turn: this.turn }, ctx, admin);
+    const member = new RescueMember({ ...this.options, turn: this.turn }, ctx, admin);
     try {
-      return this.o.redactor.json(await work({ ctx, admin, member, peers: new RescuePeers(ctx, member) }));
+      return this.options.redactor.json(
+        await work({ ctx, admin, member, peers: new RescuePeers(ctx, member) }),
+      );
     } finally {
       admin.close();
     }

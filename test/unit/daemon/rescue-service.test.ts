@@ -1,6 +1,6 @@
 import { rescueRoutes } from "../../../lib/daemon/api/routes/rescue";
 import { createApp } from "../../../lib/daemon/api/app";
-import { RescueDesk } from "../../../lib/daemon/rescue/desk";
+import { RescueService } from "../../../lib/daemon/rescue/service";
 import type { TaskContext } from "../../../lib/daemon/tasks/task";
 import { sharedCa, sharedPeerCert } from "../../support/certificates";
 import { freePort } from "../../support/free-port";
@@ -30,8 +30,8 @@ test("removes secrets from the errors and reports of a rescue", async () => {
   const o = quietApp();
   o.redactor.learn(SECRET);
   const taskContext = (): TaskContext => ({ spec, config, adapters: {} }) as unknown as TaskContext;
-  const desk = new RescueDesk({ ...o, cluster: () => ({ taskContext }) });
-  const app = createApp({ ...o, routes: rescueRoutes(desk) });
+  const service = new RescueService({ ...o, cluster: () => ({ taskContext }) });
+  const app = createApp({ ...o, routes: rescueRoutes(service) });
   const base = await app.listen({ host: "127.0.0.1", port: 0 });
   const headers = { authorization: `Bearer ${TOKEN}`, "content-type": "application/json" };
   const body = JSON.stringify({ cluster: "vectors", force: true });

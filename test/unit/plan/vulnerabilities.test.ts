@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { knownHoles } from "../../../lib/plan/holes";
-import { HOLES, type AffectedVersions } from "../../../lib/cluster/families/holes";
+import { knownVulnerabilities } from "../../../lib/plan/vulnerabilities";
+import { VULNERABILITIES, type AffectedVersions } from "../../../lib/cluster/families/vulnerabilities";
 import type { ClusterSpecInput } from "../../../lib/cluster/spec";
 import { RECOMMENDED_VERSION } from "../../../lib/cluster/version";
 import { spec } from "../cluster/fixture";
 
 const FIREWALL = { internalPorts: "closed" } as const;
 const warned = (input: Partial<ClusterSpecInput>): string[] =>
-  knownHoles(spec(input)).map(({ path: at, message }) => `${at}: ${message}`);
+  knownVulnerabilities(spec(input)).map(({ path: at, message }) => `${at}: ${message}`);
 /** CVE numbers in the warnings. */
 const numbers = (input: Partial<ClusterSpecInput>): string[] =>
   warned(input)
@@ -87,18 +87,18 @@ const MATTERS = {
 const fixes = (affected: readonly AffectedVersions[]): string =>
   affected.flatMap(({ fixedIn }) => fixedIn ?? []).join(", ") || "no known fix";
 
-test.each(HOLES.map((hole) => [hole.id, hole] as const))(
+test.each(VULNERABILITIES.map((vulnerability) => [vulnerability.id, vulnerability] as const))(
   "docs/reference/milvus-versions.md has %s",
-  (id, hole) => {
+  (id, vulnerability) => {
     const docs = readFileSync(path.join(__dirname, "../../../docs/reference/milvus-versions.md"), "utf8");
     const row = docs.split("\n").find((line) => line.includes(`[${id}]`)) ?? "";
     expect(row.split("|").map((cell) => cell.trim())).toEqual([
       "",
-      `[${id}](${hole.source})`,
-      NAMES[hole.of],
-      hole.what,
-      MATTERS[hole.matters],
-      fixes(hole.affected),
+      `[${id}](${vulnerability.source})`,
+      NAMES[vulnerability.of],
+      vulnerability.what,
+      MATTERS[vulnerability.matters],
+      fixes(vulnerability.affected),
       "",
     ]);
   },

@@ -2,7 +2,7 @@
  * A known security hole that matters in a cluster. Plans warn of it, and docs/reference/milvus-versions.md lists it. Add an advisory only with its
  * source, and only for versions that it names.
  */
-export interface Hole {
+export interface Vulnerability {
   readonly id: string;
   readonly of: "milvus" | "etcd" | "minio";
   /** Who can do what, e.g. "whoever reaches MinIO can read its root password". */
@@ -20,7 +20,7 @@ export interface AffectedVersions {
   readonly through?: string;
 }
 
-export const HOLES: readonly Hole[] = [
+export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2025-64513",
     of: "milvus",
