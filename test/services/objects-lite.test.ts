@@ -56,15 +56,17 @@ afterAll(async () => {
   await lite?.stop();
 });
 
-const search = async (): Promise<unknown> =>
-  (
-    await client.search({
-      collection_name: "current",
-      anns_field: "sparse",
-      data: ["quorum"],
-      output_fields: ["bodyText", "hidden"],
-    })
-  ).results;
+async function search(): Promise<unknown> {
+  const request = {
+    anns_field: "sparse",
+    metric_type: "BM25",
+    data: ["quorum"],
+    output_fields: ["bodyText", "hidden"],
+  };
+  const { status, results } = await client.search({ ...request, collection_name: "current" });
+  check(status);
+  return results;
+}
 const FOUND = [{ bodyText: "etcd needs a quorum", hidden: false }];
 const limit = async (): Promise<unknown> =>
   (await client.describeDatabase({ db_name: "search" })).properties[0]?.value;

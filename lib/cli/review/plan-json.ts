@@ -46,6 +46,10 @@ const document = z.object({
   errored: z.boolean().optional(),
   complete: z.boolean().optional(),
   resource_changes: z.unknown().array().optional(),
+  resource_drift: z
+    .object({ address: z.string(), change: z.object({ after: values.nullish() }) })
+    .array()
+    .optional(),
 });
 
 /** Reads a plan. `source` says in errors where the text is from. */
@@ -67,10 +71,22 @@ export function parsePlan(text: string, source: string): Plan {
   return {
     ours: changes
       .filter((_, i) => isOurs[i])
-      .map((c) => checked(read(resourceChange, c, `${source}: a milvus resource`), source)),
+      .map((c) => checked(read(resourceChange, c, `${source}: a milvus resource`), source))
+      .map((c) => withCurrentRows(c, found.data)),
     others: managed.filter(({ mode, change }, i) => mode === "managed" && !isOurs[i] && acts(change)).length,
     errored,
     incomplete: !complete,
+  };
+}
+
+/** For a resource that was removed from the program, `before` is from the last apply, and only the drift has the refreshed values. */
+function withCurrentRows(resource: ResourceChange, plan: z.infer<typeof document>): ResourceChange {
+  const { type, address, change } = resource;
+  const current = plan.resource_drift?.find((drift) => drift.address === address)?.change.after;
+  if (type !== "milvus_collection" || !change.before || !current) return resource;
+  return {
+    ...resource,
+    change: { ...change, before: { ...change.before, rows: current.rows, loaded: current.loaded } },
   };
 }
 

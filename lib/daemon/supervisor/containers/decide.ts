@@ -149,7 +149,10 @@ class ComponentDecision implements Decision {
       this.status = `starts after ${after}`;
       this.isStarting = true;
     } else if (act && this.seen.mode === "monitor") {
-      if (!this.history.noted) this.notes.push(`would ${act === "forceRestart" ? "kill" : act} ${this.service} on ${this.seen.node}: ${why}`);
+      if (!this.history.noted)
+        this.notes.push(
+          `would ${act === "forceRestart" ? "kill" : act} ${this.service} on ${this.seen.node}: ${why}`,
+        );
       this.history = { ...this.history, noted: true };
     } else if (act) {
       this.act(act, why);
