@@ -90,7 +90,7 @@ export function totalOf(manifest: Manifest): { files: number; bytes: number } {
 }
 
 /** On a peer, commands run in the daemon's container. It only sees the data root of the VM, and other files would be lost with it. */
-export function refuseUnseen({ o: { dataRoot } }: Cluster, directory: string): void {
+export function refuseUnseen({ options: { dataRoot } }: Cluster, directory: string): void {
   if (dataRoot === undefined || resolve(directory).startsWith(`${dataRoot}/`)) return;
   throw new UsageError(
     `on a peer, this command only sees ${dataRoot} of the VM: give a directory below it, or run the command on another machine`,

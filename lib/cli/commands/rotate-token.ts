@@ -24,7 +24,7 @@ export function addRotateToken(program: Command): void {
     .option("--sha256 <hex>", "SHA-256 of a token that you have created yourself", sha256)
     .option("-d, --detach", "do not wait for the job to finish");
   clusterCommand<RotateOptions>(command, (asked) =>
-    asked.options.sha256 === undefined ? rotate(asked) : rotateTo(asked, asked.options.sha256),
+    asked.o.sha256 === undefined ? rotate(asked) : rotateTo(asked, asked.o.sha256),
   );
 }
 

@@ -374,7 +374,7 @@ describe("the status of the cluster", () => {
         : new Promise<StatusReply>(() => undefined);
     const status = await clusterStatus(view(ask), false);
     expect(status.peers[0]).toMatchObject({ reachable: false, error: "connect ECONNREFUSED" });
-    expect(status.peers[2]).toMatchObject({ reachable: false, error: expect.stringContaining("no answer") });
+    expect(status.peers[2]).toMatchObject({ reachable: false, error: expect.stringContaining("timed out") });
     expect(status.health).toBe("down");
   });
 
