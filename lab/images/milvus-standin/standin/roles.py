@@ -216,7 +216,7 @@ class MixCoord(Role):
         store = self._process.store
         folder = Path(self._config.get("localStorage.path") or "/var/lib/milvus") / "standin"
         self._backend = Backend(folder, ChangeLog(store) if store else None, session.holds_active)
-        self._backend = woodpecker.attach(self._backend, self._process, log_in_use(self._process))
+        self._backend = woodpecker.attach(self._backend, self._process, self._wal.name())
 
     def _answer(self, name: str, request: bytes, context) -> bytes:
         if self._backend is None or not self.is_healthy():
