@@ -10,7 +10,7 @@ from minio.deleteobjects import DeleteObject
 
 from . import log
 from .config import Config
-from .retry import Refused, retry
+from .retry import retry
 
 # CheckBucketRetryAttempts of Milvus (internal/storage/types.go, pkg/objectstorage).
 ATTEMPTS = 20
