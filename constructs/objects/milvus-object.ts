@@ -31,7 +31,8 @@ export abstract class MilvusObject<Props> extends Construct implements ITerrafor
   protected readonly props: Props;
   protected readonly resource: MilvusResource;
   protected readonly milvusVersion: string;
-  private readonly triggers = new Set<MilvusObject<unknown>>();
+  /** The ids of the objects that it refers to. */
+  private readonly triggers = new Map<unknown, string>();
 
   constructor(scope: Construct, id: string, kind: Kind, check: (self: IConstruct) => Props & Declaration) {
     super(scope, id);
@@ -44,14 +45,13 @@ export abstract class MilvusObject<Props> extends Construct implements ITerrafor
     const names = { database: database && nameAtSynth(this, database.name), name: this.name };
     const settings = (): Attributes =>
       toAttributes(kind, { ...props, ...this.settings(), ...names }, Token.isUnresolved);
+    // cdktf only resolves a reference to another stack if its token exists before the synthesis.
+    const { access } = cluster;
     this.resource = new ObjectResource(this, kind, () => ({
-      cluster: cluster.access,
+      cluster: access,
       ...settings(),
       ...this.ownAttributes(),
-      triggers:
-        this.triggers.size > 0
-          ? [...this.triggers].map(({ resource }) => resource.getStringAttribute("id"))
-          : undefined,
+      triggers: this.triggers.size > 0 ? [...this.triggers.values()] : undefined,
     }));
     const logicalId = (name: string): string =>
       [cluster.clusterName.replace(/^\d/, "_$&"), names.database, name].filter(Boolean).join("-");
@@ -87,7 +87,7 @@ export abstract class MilvusObject<Props> extends Construct implements ITerrafor
     if (!isTagged<MilvusObject<unknown>>(other, MILVUS_OBJECT)) return;
     if (other.cluster.clusterName !== this.cluster.clusterName)
       throw new Error(`${this.node.path} can't refer to ${other.node.path}, which is in another cluster`);
-    this.triggers.add(other);
+    this.triggers.set(other, other.resource.getStringAttribute("id"));
   }
 
   /** cdktf would silently merge two resources with the same address. */

@@ -58,11 +58,20 @@ test("another program needs only the cluster's name, version and access", () => 
   });
 });
 
-test("a grant on a collection of a dependent stack closes no cycle", () => {
+test("another stack gets the access through a sensitive output, and a grant back closes no cycle", () => {
   const { stack, cluster } = threePeers();
   const team = new TerraformStack(stack.node.scope!, "team");
-  new Database(team, "search", { cluster }).grantRead(cluster.addUser("api"));
-  expect(only(stack, "milvus_role").triggers).toBeUndefined();
+  new Collection(team, "docs", { ...DOCS, database: cluster.addDatabase("search") }).grantRead(
+    cluster.addUser("api"),
+  );
+  for (const each of [stack, team]) each.prepareStack();
+  const remote = expect.stringContaining("data.terraform_remote_state.");
+  expect(only(team, "milvus_collection")).toMatchObject({ cluster: remote, triggers: [remote] });
+  expect(Object.values(synth(stack).output!)).toContainEqual({
+    value: "${milvus_cluster.vectors.access}",
+    sensitive: true,
+  });
+  expect(stack.dependencies).toEqual([]);
 });
 
 const withDocs = (more: object) => (c: MilvusCluster) =>
