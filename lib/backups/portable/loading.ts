@@ -12,15 +12,15 @@ export interface Loadable extends CollectionName {
 /** How many replicas are in memory; 0 if nothing is loaded. */
 export async function replicasOf(calls: MilvusCalls, c: Loadable): Promise<number> {
   if ((await releasedPartitions(calls, c)).length === c.partitions.length) return 0;
-  return Math.max(1, (await replicaCount(calls, c)) ?? 1);
+  return (await replicaCount(calls, c)) ?? 1;
 }
 
-/** Of a loaded collection. Undefined for Milvus Lite. */
+/** Of a loaded collection. Undefined if the server lists none, as Milvus Lite. */
 export async function replicaCount(calls: MilvusCalls, c: CollectionName): Promise<number | undefined> {
   const request = { ...where(c), collectionID: await collectionId(calls, c) };
   const what = `list the replicas of ${fullName(c)}`;
   const reply = await calls.askIfKnown<{ replicas: unknown[] }>(what, "GetReplicas", request);
-  return reply?.replicas.length;
+  return reply?.replicas.length || undefined;
 }
 
 /** Loads a collection, or only some partitions, and waits until all of `c.partitions` can be queried. */
