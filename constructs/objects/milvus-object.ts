@@ -49,6 +49,7 @@ export abstract class MilvusObject<Props> extends Construct implements ITerrafor
     const { access } = cluster;
     this.resource = new ObjectResource(this, kind, () => ({
       cluster: access,
+      milvus_version: this.milvusVersion,
       ...settings(),
       ...this.ownAttributes(),
       triggers: this.triggers.size > 0 ? [...this.triggers.values()] : undefined,

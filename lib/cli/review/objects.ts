@@ -1,7 +1,7 @@
 import { fromAttributes } from "../../cluster/objects/attributes";
 import { type Kind, KINDS, qualifiedName } from "../../cluster/schema/objects";
 import { type Effect, type ObjectStep, objectSteps, rowsText, stepText } from "../../plan/objects";
-import { parseAccess } from "../../provider/resources/objects/access";
+import { milvusVersionOf } from "../../provider/resources/objects/access";
 import { type Fate, fateOf, type Plan, type ResourceChange } from "./plan-json";
 import { risk, type Risk } from "./risks";
 
@@ -26,7 +26,7 @@ function reviewed(kind: Kind, { address, change }: ResourceChange): { review: Ob
   const fate = fateOf(change.actions);
   const name = qualifiedName(fromAttributes(kind, { name: "(known after apply)", ...(before ?? after) }));
   const planned = after?.steps as string[] | undefined;
-  const version = parseAccess(after?.cluster ?? before?.cluster)?.version ?? "";
+  const version = milvusVersionOf(after) ?? milvusVersionOf(before) ?? "";
   // The attribute only describes the new object of a replacement, and has no effects.
   const steps =
     before && after && planned

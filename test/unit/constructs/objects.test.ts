@@ -16,6 +16,7 @@ test("a grant goes to the user's own role, and users' names keep their spelling"
     .grantRead(cluster.addUser("api", { roles: ["admin"] }));
   expect(only(stack, "milvus_collection")).toEqual({
     cluster: "${milvus_cluster.vectors.access}",
+    milvus_version: "v2.3.5",
     database: "search",
     name: "docs",
     fields: { docId: { type: "Int64", primary_key: true }, v: DOCS.fields.v },

@@ -28,6 +28,14 @@ export function parseAccess(text: unknown): ClusterAccess | undefined {
   }
 }
 
+/** The version for which an object's steps are computed. Undefined while Terraform doesn't know it. */
+export function milvusVersionOf(
+  attributes: Readonly<Record<string, unknown>> | null | undefined,
+): string | undefined {
+  const version = attributes?.milvus_version ?? parseAccess(attributes?.cluster)?.version;
+  return typeof version === "string" ? version : undefined;
+}
+
 export class MilvusUnreachable extends Error {}
 
 /** Terraform works on ten resources at once, and sshd drops connections beyond ten logins in progress. */

@@ -6,7 +6,7 @@ import type { Kind } from "../../../cluster/schema/objects";
 import { objectSteps } from "../../../plan/objects";
 import { messageOf } from "../../../util/wait";
 import { type Context, DiagnosticsError, failure } from "../../framework";
-import { MilvusUnreachable, parseAccess, withObject } from "./access";
+import { MilvusUnreachable, milvusVersionOf, parseAccess, withObject } from "./access";
 import { labelOf, refuseProtected } from "./plan";
 import { observed, queryOf, warnIfUnreachable } from "./read";
 import type { ObjectModel } from "./schema";
@@ -54,7 +54,7 @@ export async function updateObject(
   c: Context,
 ): Promise<Results> {
   const [from, to] = [fromAttributes(kind, prior), fromAttributes(kind, planned)];
-  const steps = objectSteps(kind, from, to, parseAccess(planned.cluster)!.version);
+  const steps = objectSteps(kind, from, to, milvusVersionOf(planned)!);
   const rotates = planned.password_generation !== prior.password_generation;
   const password = planned.password ?? (rotates ? newPassword() : undefined);
   const oldPassword = prior.password ?? undefined;

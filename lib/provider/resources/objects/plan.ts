@@ -11,7 +11,7 @@ import {
   UNKNOWN,
   type Value,
 } from "../../framework";
-import { parseAccess } from "./access";
+import { milvusVersionOf, parseAccess } from "./access";
 import type { ObjectModel } from "./schema";
 
 type Values = Record<string, unknown>;
@@ -56,11 +56,12 @@ export function planObject(kind: Kind, c: PlanContext<Attributes>): void {
   const passwordSteps = kind === "user" && prior ? planPassword(c, prior) : [];
   if (!isKnown(kind, config)) return void (planned.steps = UNKNOWN);
   const [was, is] = [parseAccess(prior?.cluster), parseAccess(config.cluster)];
+  const version = milvusVersionOf(config);
   const from = prior ? fromAttributes(kind, prior) : undefined;
-  const steps = objectSteps(kind, from, fromAttributes(kind, config), (is ?? was)?.version ?? "");
+  const steps = objectSteps(kind, from, fromAttributes(kind, config), version ?? was?.version ?? "");
   const texts = [...steps.map(stepText), ...passwordSteps];
   // The version that decides on the steps isn't known yet.
-  const isOpen = prior && ((!is && steps.length > 0) || config.password === UNKNOWN);
+  const isOpen = prior && ((!version && steps.length > 0) || config.password === UNKNOWN);
   if (texts.length > 0) planned.steps = isOpen ? UNKNOWN : texts;
   if (prior) reportEffects(kind, c, prior, steps);
   if (was && is && was.id !== is.id)

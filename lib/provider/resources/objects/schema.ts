@@ -1,4 +1,5 @@
 import { checkPassword, type Kind, OBJECTS } from "../../../cluster/schema/objects";
+import { checkVersion } from "../../../cluster/version";
 import { type Attributes, bool, list, number, type Schema, string } from "../../framework";
 import { attributesOf } from "../cluster/spec-attributes";
 import { parseAccess } from "./access";
@@ -23,6 +24,12 @@ const common = {
     sensitive: true,
     validate: (text) => (parseAccess(text) ? undefined : "must be the attribute access of a milvus_cluster"),
     description: "`access` of the milvus_cluster.",
+  }),
+  milvus_version: string({
+    optional: true,
+    validate: checkVersion,
+    description:
+      "`version` of the milvus_cluster. With it, `steps` are known even if `cluster` changes in the same apply. Default: the version in `cluster`.",
   }),
   triggers: list("string", {
     optional: true,
