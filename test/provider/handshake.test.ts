@@ -48,9 +48,14 @@ test("Terraform with its own certificate is served, and a shutdown ends the proc
   const client = connect(plugin, terraform);
   const schema = await call<{ resource_schemas: object }>(client, "GetProviderSchema");
   expect(Object.keys(schema.resource_schemas).sort()).toEqual([
+    "milvus_alias",
     "milvus_cluster",
+    "milvus_collection",
     "milvus_credentials",
+    "milvus_database",
     "milvus_peer",
+    "milvus_role",
+    "milvus_user",
   ]);
   await call(client, "Shutdown");
   expect(await plugin.exit).toBe(0);
