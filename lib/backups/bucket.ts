@@ -58,7 +58,7 @@ export class BucketTarget implements BackupTarget {
       const request = { method: "GET", bucketName, objectName, headers };
       return calls.ask(ask, (client) => client.makeRequestAsync(request, "", [status]));
     };
-    const backoff = calls.backoff(ask.signal);
+    let backoff = calls.backoff(ask);
     const first = await open(200, {});
     const size = Number(first.headers["content-length"]);
     let read = 0;
@@ -66,13 +66,13 @@ export class BucketTarget implements BackupTarget {
       try {
         for await (const chunk of answer as AsyncIterable<Uint8Array>) {
           read += chunk.length;
-          backoff.renew();
+          backoff = calls.backoff(ask);
           yield chunk;
         }
         return;
       } catch (error) {
         if (read === size) return;
-        await calls.beforeRetry(ask, error, backoff);
+        await backoff(error);
       } finally {
         answer.destroy();
       }

@@ -1,21 +1,13 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { DaemonError, DaemonUnreachableError } from "../api/client";
+import { retry } from "../util/retry";
 
 /** Enough for a leader's death and the election of the next one: the TTL is 10 s by default. */
 const DEADLINE_MS = 60_000;
 
 /** Retries while the leader changes or peers restart. Throws the error of the last attempt. */
-export async function retryTransient<T>(work: () => Promise<T>, deadlineMs = DEADLINE_MS): Promise<T> {
-  const end = performance.now() + deadlineMs;
-  for (;;) {
-    try {
-      return await work();
-    } catch (error) {
-      const pauseMs = ((error as Partial<DaemonError>).retryAfterSeconds ?? 1) * 1_000;
-      if (!isTransient(error) || performance.now() + pauseMs > end) throw error;
-      await sleep(pauseMs);
-    }
-  }
+export function retryTransient<T>(work: () => Promise<T>, budgetMs = DEADLINE_MS): Promise<T> {
+  const delayMs = (error: unknown): number => ((error as DaemonError).retryAfterSeconds ?? 1) * 1_000;
+  return retry(work, { maxMs: 1_000, budgetMs, when: isTransient, delayMs });
 }
 
 function isTransient(error: unknown): boolean {

@@ -1,7 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import type DockerModem from "docker-modem";
 import Dockerode from "dockerode";
+import { retry } from "../util/retry";
 import { within } from "../util/wait";
 
 const SOCKET = "/var/run/docker.sock";
@@ -54,23 +56,13 @@ function answered(dial: Dial, options: DockerModem.DialOptions, ms: number): Pro
 }
 
 /** Repeats only read requests. The caller must check whether a restarted engine has carried out a command. */
-async function again(dial: Dial, options: DockerModem.DialOptions): Promise<Result> {
-  for (;;) {
-    try {
-      return await once(dial, { ...options });
-    } catch (error) {
-      const { code = "" } = error as NodeJS.ErrnoException;
-      const isRead = options.method === "GET" && !options.isStream;
-      if (!isRead || !RESTARTING.includes(code) || options.abortSignal?.aborted) throw error;
-      await sleep(RETRY_MS);
-    }
-  }
-}
-
-function once(dial: Dial, options: DockerModem.DialOptions): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    dial(options, (error, result) => (error ? reject(error) : resolve(result)));
-  });
+function again(dial: Dial, options: DockerModem.DialOptions): Promise<Result> {
+  const isRead = options.method === "GET" && !options.isStream;
+  const when = (error: unknown): boolean =>
+    isRead &&
+    !options.abortSignal?.aborted &&
+    RESTARTING.includes((error as NodeJS.ErrnoException).code ?? "");
+  return retry(() => promisify(dial)({ ...options }), { maxMs: RETRY_MS, when });
 }
 
 /** Whether the engine answered with one of these HTTP statuses. */

@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "ssh2";
+import { retry } from "../util/retry";
 import { messageOf } from "../util/wait";
 import { abortedError, attempt, parsePin, type HostKeyPin, type Session } from "./attempt";
 import { credentialsOf } from "./credentials";
@@ -21,8 +21,6 @@ export interface Connection extends Session {
 
 /** For a single try: a packet that is lost in a booting network must not use up all the time. */
 const ATTEMPT_MS = 20_000;
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 2_000;
 
 /**
  * Logs in, through the jump host if there is one. Tries again until the deadline if the server doesn't answer properly.
@@ -52,18 +50,17 @@ async function login(
   const pin = pinOf(o, target);
   const started = performance.now();
   const left = (): number => Math.max(1, Math.min(ATTEMPT_MS, deadline - performance.now()));
-  for (let pause = FIRST_PAUSE_MS, tries = 1; ; pause = Math.min(pause * 2, LONGEST_PAUSE_MS), tries++) {
-    try {
-      const sock = jump && (await tunnel(jump, o, target, left(), signal));
-      return await attempt({ login: o, target, credentials, pin, timeoutMs: left(), signal, sock });
-    } catch (error) {
-      if (error instanceof HostError) throw error;
-      if (performance.now() + pause >= deadline) throw unreachable(target, tries, started, error);
-    }
-    await sleep(pause, undefined, { signal }).catch((cause: unknown) => {
-      throw abortedError(target, cause);
-    });
-  }
+  let tries = 0;
+  const once = async (): Promise<Session> => {
+    tries += 1;
+    const sock = jump && (await tunnel(jump, o, target, left(), signal));
+    return attempt({ login: o, target, credentials, pin, timeoutMs: left(), signal, sock });
+  };
+  const when = (error: unknown): boolean => !(error instanceof HostError);
+  return retry(once, { maxMs: 2_000, budgetMs: deadline - started, signal, when }).catch((error: unknown) => {
+    if (signal?.aborted) throw abortedError(target, error);
+    throw when(error) ? unreachable(target, tries, started, error) : error;
+  });
 }
 
 function pinOf(o: LoginOptions, target: string): HostKeyPin | undefined {

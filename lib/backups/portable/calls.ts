@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { MilvusClient } from "@zilliz/milvus2-sdk-node";
 import type { ClientLimits } from "../../milvus/client";
+import { retry } from "../../util/retry";
 import { messageOf } from "../../util/wait";
 import type { Moment } from "../manifest";
 import type { EngineContext } from "./context";
@@ -11,8 +11,6 @@ import { rpc } from "./rpc";
 const CALL_MS = 60_000;
 /** Twice what a failover of Milvus' coordinators takes with all of its retries. */
 const RETRY_BUDGET_MS = 120_000;
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 5_000;
 /** The lowest bits of Milvus' timestamps count within a millisecond (pkg/util/tsoutil of Milvus). */
 const LOGICAL_BITS = 18n;
 const CLEAN_UP_MS = 60_000;
@@ -81,17 +79,8 @@ export class MilvusCalls {
     });
   }
 
-  /** Retries a call with exponential backoff. */
-  async retry<T>(call: () => Promise<T>, shouldRetry = isTransient): Promise<T> {
-    const end = performance.now() + RETRY_BUDGET_MS;
-    for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(pause * 2, LONGEST_PAUSE_MS)) {
-      try {
-        return await call();
-      } catch (error) {
-        if (this.signal.aborted || !shouldRetry(error) || performance.now() + pause > end) throw error;
-      }
-      await sleep(pause, undefined, { signal: this.signal });
-    }
+  retry<T>(call: () => Promise<T>, when = isTransient): Promise<T> {
+    return retry(call, { maxMs: 5_000, budgetMs: RETRY_BUDGET_MS, signal: this.signal, when });
   }
 
   /** The time by which Milvus orders its writes. Milvus Lite has none: there it is this machine's. */

@@ -1,14 +1,12 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Http } from "../../util/http";
 import type { Log } from "../../util/log";
+import { backoff } from "../../util/retry";
 
 const REQUEST_MS = 10_000;
 /** Alerts that wait for a receiver that is down. When there are more, the oldest is dropped. */
 const QUEUE_LIMIT = 100;
 /** With pauses from one second, doubling up to a minute: about 50 minutes in all. */
-const ATTEMPTS = 55;
-const FIRST_PAUSE_MS = 1_000;
-const LONGEST_PAUSE_MS = 60_000;
+const ATTEMPTS = 72;
 
 export interface WebhookOptions {
   /** A secret: no message of this class contains it. */
@@ -17,7 +15,7 @@ export interface WebhookOptions {
   readonly log: Pick<Log, "warn">;
   /** Before the second attempt; doubles with each. Milliseconds. @default 1000 */
   readonly firstPauseMs?: number;
-  /** @default 55 */
+  /** @default 72 */
   readonly attempts?: number;
 }
 
@@ -55,7 +53,8 @@ export class Webhook {
 
   private async deliver(body: string): Promise<void> {
     const { signal } = this.stopping;
-    const { log, attempts = ATTEMPTS, firstPauseMs: pauseMs = FIRST_PAUSE_MS } = this.options;
+    const { log, attempts = ATTEMPTS, firstPauseMs: initialMs = 1_000 } = this.options;
+    const wait = backoff({ initialMs, maxMs: 60_000, signal });
     for (let attempt = 1; !signal.aborted; attempt++) {
       const failure = await this.attempt(body);
       if (!failure) return;
@@ -63,8 +62,7 @@ export class Webhook {
       if (isLast || attempt === 1)
         log.warn(`alert webhook: ${failure.why}: ${isLast ? "this alert is dropped" : "trying again"}`);
       if (isLast) return;
-      const waitMs = Math.min(pauseMs * 2 ** (attempt - 1), LONGEST_PAUSE_MS);
-      await sleep(waitMs, undefined, { signal }).catch(() => undefined);
+      await wait().catch(() => undefined);
     }
   }
 

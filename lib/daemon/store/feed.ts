@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Range, Store, WatchHandlers } from "../../etcd/interface";
+import { backoff } from "../../util/retry";
 
 export interface FeedOptions extends Pick<WatchHandlers, "onChange"> {
   readonly store: Store;
@@ -28,11 +28,12 @@ export class Feed {
   }
 
   private async run(signal: AbortSignal): Promise<void> {
-    for (let tries = 0; !signal.aborted; tries += 1) {
+    const policy = { initialMs: 100, maxMs: 5_000, signal };
+    for (let wait = backoff(policy); !signal.aborted;) {
       const began = performance.now();
       await this.follow(signal).catch(() => undefined);
-      if (performance.now() - began > WORTH_MS) tries = 0;
-      await sleep(jitteredBackOff(tries), undefined, { signal }).catch(() => undefined);
+      if (performance.now() - began > WORTH_MS) wait = backoff(policy);
+      await wait().catch(() => undefined);
     }
   }
 
@@ -60,8 +61,4 @@ export class Feed {
     signal.removeEventListener("abort", end);
     watch.close();
   }
-}
-
-function jitteredBackOff(tries: number): number {
-  return Math.min(5_000, 100 * 2 ** Math.min(tries, 10)) * (1 - Math.random() / 4);
 }

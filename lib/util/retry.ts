@@ -1,0 +1,39 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { ExponentialBackoff, halfJitterGenerator, type IBackoff } from "cockatiel";
+
+export interface BackoffOptions {
+  readonly initialMs?: number;
+  readonly maxMs: number;
+  /** No attempt begins after this time. @default Infinity */
+  readonly budgetMs?: number;
+  readonly signal?: AbortSignal;
+  /** Whether another attempt can help. */
+  readonly when?: (error: unknown) => boolean;
+  /** A delay that the server has requested. */
+  readonly delayMs?: (error: unknown) => number | undefined;
+}
+
+/**
+ * Exponential backoff with jitter. The result waits for the next attempt, or throws the error if there is none. Unlike that of cockatiel's
+ * retry policy, its delay ends on an abort.
+ */
+export function backoff(o: BackoffOptions): (error?: unknown) => Promise<void> {
+  const { initialMs: initialDelay = 250, maxMs: maxDelay, budgetMs = Infinity, signal } = o;
+  const end = performance.now() + budgetMs;
+  const delays = new ExponentialBackoff({ initialDelay, maxDelay, generator: halfJitterGenerator });
+  let last: IBackoff<unknown> | undefined;
+  return async (error) => {
+    last = (last ?? delays).next(error);
+    const ms = o.delayMs?.(error) ?? last.duration;
+    signal?.throwIfAborted();
+    if (o.when?.(error) === false || performance.now() + ms > end) throw error;
+    await sleep(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
+  };
+}
+
+/** Throws the last attempt's error, or the signal's reason. */
+export function retry<T>(work: () => Promise<T>, o: BackoffOptions): Promise<T> {
+  const wait = backoff(o);
+  const attempt = (): Promise<T> => work().catch((error: unknown) => wait(error).then(attempt));
+  return attempt();
+}
