@@ -1,3 +1,4 @@
+import { compareVersions } from "./compare-versions";
 import type { ClusterSpec, PeerSpec } from "./spec";
 
 /** More members would make every write slower (etcd FAQ, "maximum cluster size"). Five survive the loss of two. */
@@ -30,7 +31,5 @@ export const ETCD_IMAGE = /(?:^|\/)etcd:v?(\d+\.\d+\.\d+)(?:-r?\d+)?(?:@|$)/;
  */
 export function canRestrictClients({ images }: Pick<ClusterSpec, "images">): boolean {
   const version = ETCD_IMAGE.exec(images.etcd)?.[1];
-  if (version === undefined) return false;
-  const [major = 0, minor = 0, patch = 0] = version.split(".").map(Number);
-  return major > 3 || (major === 3 && (minor > 5 || (minor === 5 && patch >= 15)));
+  return version !== undefined && compareVersions(version, "3.5.15") >= 0;
 }

@@ -170,7 +170,7 @@ export function restoreRightsCommand({ config, name }: { config: string; name: s
 }
 
 /** First version of Milvus that can back up and restore rights (docs/user_guide/rbac.md). */
-export const RIGHTS_SINCE = { line: 204, patch: 10 };
+export const RIGHTS_SINCE = "2.4.10";
 /** Oldest line of Milvus that it can restore to. It must not be older than the one in the backup (README.md). */
 export const RESTORES_TO = 204;
 

@@ -11,10 +11,10 @@ export function parseVersion(version: string): MilvusVersionParts | undefined {
   return match ? { line: match[1]!, patch: Number(match[2]) } : undefined;
 }
 
-/** Line of a version as a number that can be compared: 204 for "v2.4.1". */
+/** Release series as a number: 204 for "v2.4.1" or "pkg/v2.4.1-dev" (milvus-io/milvus#40216). A build without one counts as the newest. */
 export function lineNumber(version: string): number {
-  const [major = 0, minor = 0] = (parseVersion(version)?.line ?? "").split(".").map(Number);
-  return major * 100 + minor;
+  const match = /^(?:pkg\/)?v?(\d+)\.(\d+)/.exec(version);
+  return match ? Number(match[1]) * 100 + Number(match[2]) : Infinity;
 }
 
 /** Why this release can't run a version. */

@@ -1,3 +1,4 @@
+import { compareVersions } from "../cluster/compare-versions";
 import { families } from "../cluster/families";
 import { minioOf } from "../cluster/pool";
 import { roleNames } from "../cluster/roles";
@@ -9,13 +10,8 @@ type Versioned = Pick<ClusterSpec, "version">;
 
 /** The newest version that runs, if Milvus goes back from it to an older one. */
 export function newerThan(to: Versioned, running: readonly Versioned[]): string | undefined {
-  const newer = running.filter((from) => compare(from, to) > 0);
-  return newer.sort((a, b) => compare(b, a))[0]?.version;
-}
-
-function compare(a: Versioned, b: Versioned): number {
-  const byLine = lineNumber(a.version) - lineNumber(b.version);
-  return byLine || parseVersion(a.version)!.patch - parseVersion(b.version)!.patch;
+  const newer = running.map(({ version }) => version).filter((from) => compareVersions(from, to.version) > 0);
+  return newer.sort(compareVersions).at(-1);
 }
 
 /** The versions to which Milvus must be upgraded, one after the other; the wanted one is the last. */
@@ -23,7 +19,7 @@ export function versionsTo(to: string, from: string): string[] {
   const { line, needs } = familyOf(to);
   if (needs === undefined || parseVersion(from)!.line === line) return [to];
   const oldest = `v${needs.line}.${needs.patch}`;
-  if (compare({ version: from }, { version: oldest }) >= 0) return [to];
+  if (compareVersions(from, oldest) >= 0) return [to];
   const stop = newestOf(families.find((family) => family.line === needs.line)!);
   return [...versionsTo(stop, from), to];
 }

@@ -1,3 +1,4 @@
+import { compareVersions } from "../cluster/compare-versions";
 import { ETCD_IMAGE } from "../cluster/etcd";
 import {
   VULNERABILITIES,
@@ -65,7 +66,7 @@ function warningOf(program: Program, spec: ClusterSpec, vulnerabilities: readonl
     : 'set security.internalPorts to "closed"';
   const known = vulnerabilities.map(({ id, what }) => `${what} (${id})`).join("; ");
   const fixes = vulnerabilities.flatMap(({ affected }) => affected.find(includes(version))?.fixedIn ?? []);
-  const newest = fixes.sort(compare).at(-1);
+  const newest = fixes.sort(compareVersions).at(-1);
   const advice = [
     ...(newest === undefined ? [] : [`use ${newest} or newer`]),
     ...(vulnerabilities.some((vulnerability) => vulnerability.matters === "open ports") ? [closing] : []),
@@ -77,13 +78,6 @@ function warningOf(program: Program, spec: ClusterSpec, vulnerabilities: readonl
 const includes =
   (version: string) =>
   ({ from, fixedIn, through }: AffectedVersions): boolean =>
-    compare(from, version) <= 0 &&
-    (fixedIn === undefined || compare(version, fixedIn) < 0) &&
-    (through === undefined || compare(version, through) <= 0);
-
-/** Compares number by number. In a release of MinIO, the numbers are its date. */
-function compare(a: string, b: string): number {
-  const [left, right] = [a, b].map((version) => (version.match(/\d+/g) ?? []).map(Number));
-  const at = left!.findIndex((number, i) => number !== right![i]);
-  return at === -1 ? 0 : left![at]! - (right![at] ?? 0);
-}
+    compareVersions(from, version) <= 0 &&
+    (fixedIn === undefined || compareVersions(version, fixedIn) < 0) &&
+    (through === undefined || compareVersions(version, through) <= 0);

@@ -1,3 +1,5 @@
+import { compareVersions } from "../../cluster/compare-versions";
+import { lineNumber } from "../../cluster/version";
 import {
   DONE,
   NAMEABLE,
@@ -111,24 +113,16 @@ export function unnameable(names: readonly CollectionName[]): string[] {
 
 /** Whether milvus-backup can read the users and roles of this version of Milvus. */
 export function knowsRights(version: string): boolean {
-  const parts = partsOf(version);
-  const { line, patch } = RIGHTS_SINCE;
-  return !parts || parts.line > line || (parts.line === line && parts.patch >= patch);
+  const release = /^(?:pkg\/)?v?(\d+\.\d+\.\d+)/.exec(version)?.[1];
+  return release === undefined || compareVersions(release, RIGHTS_SINCE) >= 0;
 }
 
 /** Why a backup of one version can't be restored into a Milvus of another; undefined if it can. */
 export function versionProblem(from: string, to: string): string | undefined {
-  const [of, here] = [partsOf(from), partsOf(to)];
-  if (here && here.line < RESTORES_TO)
+  const [of, here] = [lineNumber(from), lineNumber(to)];
+  if (here < RESTORES_TO)
     return `milvus-backup restores into Milvus 2.4 or newer, and this is ${to}: make backups for it with the engine portable`;
-  if (of && here && of.line > here.line)
+  if (of !== Infinity && of > here)
     return `the backup is of Milvus ${from}, and milvus-backup only restores into the same or a newer version: this is ${to}`;
   return undefined;
-}
-
-/** Reads "v2.4.10", "2.4.10-dev" and "pkg/v2.5.5" (milvus-io/milvus#40216) alike; undefined for a version without such a number, as builds of a branch have. */
-function partsOf(version: string): { line: number; patch: number } | undefined {
-  const [, major, minor, patch] = /^(?:pkg\/)?v?(\d+)\.(\d+)\.(\d+)/.exec(version) ?? [];
-  if (major === undefined) return undefined;
-  return { line: Number(major) * 100 + Number(minor), patch: Number(patch) };
 }

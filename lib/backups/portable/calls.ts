@@ -5,7 +5,7 @@ import { messageOf } from "../../util/wait";
 import type { Moment } from "../manifest";
 import type { EngineContext } from "./context";
 import { isTransient, MilvusRefusal, UnknownCall } from "./errors";
-import { lineOf } from "./release";
+import { lineNumber } from "../../cluster/version";
 import { rpc } from "./rpc";
 
 const CALL_MS = 60_000;
@@ -94,7 +94,7 @@ export class MilvusCalls {
   /** Throws if Milvus is too old. */
   async version(): Promise<string> {
     const reply = await this.askIfKnown<{ version: string }>("get the Milvus version", "GetVersion", {});
-    if (reply && lineOf(reply.version) >= 203) return reply.version;
+    if (reply && lineNumber(reply.version) >= 203) return reply.version;
     throw new Error(
       `Milvus ${reply?.version ?? "before 2.2"} is not supported: it can't count rows, so a copy can't be checked. Upgrade it to 2.3 or newer first`,
     );

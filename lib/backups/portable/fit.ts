@@ -1,7 +1,7 @@
 import { INDEXES, type Need, needText, schemaNeeds } from "../../cluster/objects/features";
 import type { CollectionEntry } from "../manifest";
 import { fullName } from "./names";
-import { lineOf } from "./release";
+import { lineNumber } from "../../cluster/version";
 
 export interface Fit {
   /** Why the collection can't be restored. */
@@ -12,7 +12,7 @@ export interface Fit {
 
 /** What of a collection this version ("v2.3.5") doesn't support. */
 export function fitOf(c: CollectionEntry, version: string): Fit {
-  const line = lineOf(version);
+  const line = lineNumber(version);
   const lacks = (...need: Need): string => `${fullName(c)}: ${needText(need, version)}`;
   const needs = [
     ...schemaNeeds(c.fields, c.functions),
@@ -30,5 +30,5 @@ export function fitOf(c: CollectionEntry, version: string): Fit {
 
 /** Whether this version has an index type. */
 export function knowsIndex(type: string | undefined, version: string): boolean {
-  return lineOf(version) >= (INDEXES[type ?? ""] ?? 0);
+  return lineNumber(version) >= (INDEXES[type ?? ""] ?? 0);
 }

@@ -1,11 +1,4 @@
-/** A Milvus release series as a number that can be compared: 2.3 is 203. */
-export type Line = number;
-
-/** An unknown version counts as a new one: Milvus itself then rejects what it doesn't support. */
-export function lineOf(version: string): Line {
-  const match = /^(?:pkg\/)?v?(\d+)\.(\d+)/.exec(version);
-  return match ? Number(match[1]) * 100 + Number(match[2]) : Infinity;
-}
+import { lineNumber } from "../../cluster/version";
 
 export function isLite(version: string): boolean {
   return version.startsWith("milvus_lite");
@@ -16,7 +9,7 @@ export function isLite(version: string): boolean {
  * 2.5 releases. Milvus Lite takes any key, but counts its own from 1, so new rows would overwrite those restored from another Lite.
  */
 export function keepsAutoIds(source: string, destination: string): "yes" | "no" | "maybe" {
-  const line = lineOf(destination);
+  const line = lineNumber(destination);
   if (line < 205 || [source, destination].every(isLite)) return "no";
   return line === 205 || /2\.6\.[012]\b/.test(destination) ? "maybe" : "yes";
 }

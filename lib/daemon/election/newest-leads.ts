@@ -1,3 +1,4 @@
+import { compareVersions } from "../../cluster/compare-versions";
 import type { DaemonClient } from "../../api/client";
 import type { PeerAddress } from "../../cluster/spec";
 import type { Log } from "../../util/log";
@@ -40,12 +41,8 @@ export class NewestLeads extends PeriodicTask<NewestLeadsOptions> {
     const { daemonOf, version: own, log } = this.options;
     const daemon = daemonOf(peer);
     const { version } = await daemon.version();
-    if (!isNewer(own, version)) return void (this.settled = term);
+    if (compareVersions(own, version) <= 0) return void (this.settled = term);
     log.info(`${peer.name} leads with release ${version}, this is ${own}: it is asked to hand over`);
     await daemon.stepDown();
   }
-}
-
-function isNewer(release: string, than: string): boolean {
-  return release.localeCompare(than, "en", { numeric: true }) > 0;
 }

@@ -1,3 +1,4 @@
+import { compareVersions } from "../../cluster/compare-versions";
 import { withoutPort } from "../../cluster/host";
 import { isDirect, isPrivate, splitHostPort } from "../network";
 import type { HostFacts } from "./facts";
@@ -67,9 +68,9 @@ export function tooOld(version: string): Words {
 
 /** Debian 11's 20.10.5 stays accepted, as in earlier releases: Debian patches its packages without changing their version. */
 export function isRecentEnough(version: string): boolean {
-  return (
-    version.startsWith("20.10.5+dfsg") || version.localeCompare(MIN_DOCKER, "en", { numeric: true }) >= 0
-  );
+  // A suffix such as "-ce" names a build, not a pre-release. A development build has no number.
+  const release = /^[\d.]+/.exec(version)?.[0] ?? MIN_DOCKER;
+  return version.startsWith("20.10.5+dfsg") || compareVersions(release, MIN_DOCKER) >= 0;
 }
 
 function security(options: string): Finding[] {
