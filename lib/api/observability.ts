@@ -1,7 +1,9 @@
 /** The JSON of the routes for the console, Prometheus and support bundles. The compatibility rules of wire.ts apply. */
+import type { z } from "zod";
+import type * as schemas from "./schemas/observability";
 
 /** What a read-only token (`read`) or a console session may do. `operate` can also start some jobs, and cancel any. */
-export type Role = "read" | "operate";
+export type Role = ConsoleSession["role"];
 
 /** Header with the CSRF token of a console session. */
 export const CSRF_HEADER = "x-csrf-token";
@@ -10,54 +12,16 @@ export const CSRF_HEADER = "x-csrf-token";
 export const CONSOLE_JOBS = ["create-backup", "drill-backup", "smoke"] as const;
 
 /** POST /console/codes. */
-export interface ConsoleCode {
-  code: string;
-  /** host:port of the only daemon that accepts it. */
-  endpoint: string;
-  expiresAt: string;
-  /** SHA-256 fingerprint of that daemon's certificate. */
-  fingerprint: string;
-}
-
+export type ConsoleCode = z.infer<typeof schemas.codeReply>;
 /** POST /console/login. */
-export interface ConsoleSession {
-  role: Role;
-  /** The peer that serves the console. */
-  peer: string;
-  csrfToken: string;
-}
-
+export type ConsoleSession = z.infer<typeof schemas.sessionReply>;
 /** POST /read-token: a context for the command line. */
-export interface ReadTokenReply {
-  name: string;
-  /** host:port of every daemon. */
-  endpoints: string[];
-  caCertPem: string;
-  token: string;
-  expiresAt?: string;
-}
-
+export type ReadTokenReply = z.infer<typeof schemas.readTokenReply>;
 /** The probes of one peer in one interval. */
-export interface ProbeSample {
-  /** Start of the interval, in milliseconds since 1970. */
-  atMs: number;
-  /** Of the slowest successful probe; absent if all have failed. */
-  latencyMs?: number;
-  failures: number;
-}
-
-/** GET /probes. */
-export interface ProbesReply {
-  intervalMs: number;
-  /** Oldest first. Intervals without a conclusive probe have none. */
-  samples: ProbeSample[];
-}
-
+export type ProbeSample = ProbesReply["samples"][number];
+/** GET /probes, oldest first. Intervals without a conclusive probe have no sample. */
+export type ProbesReply = z.infer<typeof schemas.probesReply>;
 /** GET /targets returns a list of these: Prometheus' HTTP service discovery. */
-export interface TargetGroup {
-  targets: string[];
-  labels: Record<string, string>;
-}
-
+export type TargetGroup = z.infer<typeof schemas.targetsReply>[number];
 /** GET /host: facts for people to read. A fact that can't be collected is `{error}`. */
 export type HostReply = Record<string, unknown>;

@@ -85,14 +85,8 @@ export type SilentPeer = NospaceReport["silent"][number];
 export type EtcdDatabase = NospaceReport["databases"][number];
 /** GET /rescue/nospace. */
 export type NospaceReport = z.infer<typeof schemas.nospaceReply>;
-
 /** POST /rescue/nospace. */
-export interface NospaceRequest {
-  /** Name of the cluster, as a confirmation. */
-  cluster: string;
-  /** Do it even without an alarm. */
-  force?: boolean;
-}
+export type NospaceRequest = z.infer<typeof schemas.nospaceRequest>;
 
 export interface NospaceResult {
   /** The history before this revision was deleted. */
@@ -110,30 +104,13 @@ export type PeerEvidence = z.infer<typeof schemas.evidenceReply>;
 export type EtcdSnapshotFile = NonNullable<PeerEvidence["snapshot"]>;
 /** The data for the new etcd: that of a member, or a snapshot on a peer. */
 export type RescueSource = NonNullable<ReformPlan["source"]>;
-
 /** How to form etcd again. */
-export interface ReformOptions {
-  /** Name of a peer or of a snapshot. @default - the source with the highest revision */
-  from?: string;
-  /** Peers that don't answer, and are left out. */
-  without?: string[];
-  /** Add peers that are not part of the majority. */
-  rejoin?: boolean;
-}
-
-export interface RestoreOptions extends Pick<ReformOptions, "without"> {
-  /** Name of a file in `backups/etcd` on any peer. */
-  snapshot: string;
-}
-
+export type ReformOptions = Omit<ReformRequest, "cluster">;
+export type RestoreOptions = Omit<z.infer<typeof schemas.restoreRequest>, "cluster">;
 /** GET /rescue/etcd-quorum and /rescue/restore-etcd. */
 export type ReformPlan = z.infer<typeof schemas.planReply>;
-
 /** POST /rescue/etcd-quorum. */
-export interface ReformRequest extends ReformOptions {
-  /** Name of the cluster, as a confirmation. */
-  cluster: string;
-}
+export type ReformRequest = z.infer<typeof schemas.reformRequest>;
 
 export interface ReformResult {
   source: RescueSource;

@@ -1,8 +1,7 @@
 import type { z } from "zod";
-import type { ClusterSecrets } from "../cluster/secrets";
-import type { ClusterSpec } from "../cluster/spec";
-import type { Drift } from "../plan/drift";
 import type * as backups from "./schemas/backups";
+import type * as changes from "./schemas/changes";
+import type * as join from "./schemas/join";
 import type * as replies from "./schemas/replies";
 import type * as requests from "./schemas/requests";
 
@@ -25,163 +24,35 @@ export type SpecReply = z.infer<typeof replies.specReply>;
 export type DriftReply = z.infer<typeof replies.driftReply>;
 /** GET /loaded: what users have loaded into Milvus. */
 export type LoadedReply = z.infer<typeof replies.loadedReply>;
-
 /** GET /certificates: when a peer's certificates expire, and requests (PKCS #10, PEM) for new ones, for the peer and for its Milvus. */
-export interface CertificateRequests {
-  csrPem: string;
-  milvusCsrPem: string;
-  /** Certificate of the CA that must sign them. */
-  caPem: string;
-  /** When the first of them expires, ISO 8601. */
-  end: string;
-  /** They must be renewed soon, and the peer can't do that itself. */
-  due: boolean;
-  /** Whether the peer's certificate has the name that etcd requires. Absent from daemons of earlier releases. */
-  inEtcd?: boolean;
-  /** Whether the peer renews them itself. Daemons of earlier releases never do. */
-  renews?: boolean;
-}
-
+export type CertificateRequests = z.infer<typeof replies.certificateRequests>;
 /** PUT /certificates. */
 export type RenewedCertificates = z.infer<typeof requests.renewedCertificates>;
 /** GET /version (open). */
 export type VersionReply = z.infer<typeof replies.versionReply>;
-
 /** GET /internal/records: the revision of etcd after which the daemon only accepts signed records, if it knows one. */
-export interface RecordsReply {
-  signedSince?: string;
-}
-
+export type RecordsReply = z.infer<typeof replies.recordsReply>;
 /** POST /form, sent to every peer. Idempotent: a second one with the same spec continues with the first unfinished step. */
-export interface FormRequest {
-  spec: ClusterSpec;
-  secrets: ClusterSecrets;
-  /** Login for the image registry, if it needs one. */
-  registryAuth?: { username: string; password: string };
-  /** URL to which alerts are posted. It is secret, because such URLs often contain a key. */
-  alertWebhookUrl?: string;
-  /** Backup to restore after forming, or LATEST. Forming doesn't start if the target lacks it. */
-  restoreFrom?: string;
-  /** Accept an unencrypted backup although the cluster encrypts its own. @default false */
-  allowUnencrypted?: boolean;
-  /**
-   * Private key of the cluster's CA, if `init` made the cluster: its peers then admit others themselves. Terraform writes the key over SSH
-   * instead.
-   */
-  caKeyPem?: string;
-}
-
+export type FormRequest = z.infer<typeof requests.formRequest>;
 /** POST /secrets, to the leader: new secrets for a change that will introduce them. Idempotent. */
-export interface StagedSecrets {
-  /** Names them; see secretsId. */
-  of: string;
-  cluster: ClusterSecrets;
-}
-
+export type StagedSecrets = z.infer<typeof requests.stagedSecrets>;
 /** POST /repair: everything that a member needs, whatever it has lost. Idempotent. */
-export interface RepairRequest extends Omit<FormRequest, "restoreFrom" | "allowUnencrypted"> {
-  /** Of the spec, which is the one in force. */
-  generation: number;
-  /** What was found to be lost on this peer. */
-  drift: readonly Drift[];
-}
-
+export type RepairRequest = z.infer<typeof changes.repairRequest>;
 export type RepairReply = z.infer<typeof replies.repairReply>;
-
 /** Params of the job `converge`. A plan has shown all of it. */
-export interface ChangeParams {
-  /** The current spec when the change was planned. */
-  readonly from: ClusterSpec;
-  readonly to: ClusterSpec;
-  /** Target of an earlier, unfinished change. */
-  readonly unfinished?: ClusterSpec;
-  /** Differences from `from` that were found, and are fixed by the same change. */
-  readonly drift?: readonly Drift[];
-}
-
+export type ChangeParams = z.infer<typeof changes.changeParams>;
 /** GET /join: what a VM needs to know before it joins. Before the cluster is formed, only the peer where `init` ran answers it. */
-export interface JoinTerms {
-  clusterId: string;
-  clusterName: string;
-  /** A VM that joins must run the same version. */
-  daemonVersion: string;
-  daemonPort: number;
-  dataRoot: string;
-  /** Mount points of drives that a VM that joins must have. */
-  mountPoints: string[];
-  /** Data directories outside of `dataRoot` that it needs. */
-  dataDirs: string[];
-  /** Ports that must be free on a VM that joins. */
-  requiredPorts: number[];
-  /** Members that the cluster will have. */
-  expected: number;
-  /** Peers that have joined so far. */
-  peers: { name: string; address: string }[];
-  /** The cluster is formed, so a VM that was admitted becomes a member by a change of the cluster. */
-  formed?: boolean;
-}
-
+export type JoinTerms = z.infer<typeof join.joinTerms>;
 /** POST /join. Idempotent for the same key. */
-export interface JoinRequest {
-  name: string;
-  address: string;
-  /** Certificate request (PKCS #10, PEM). The cluster decides which names the certificate has. */
-  csrPem: string;
-  /** The same for the key of Milvus on this VM. */
-  milvusCsrPem: string;
-  daemonVersion: string;
-  dataRoot: string;
-  daemonPort: number;
-  /** Clock of the VM when it sent this: milliseconds since 1970, UTC. */
-  clockMs: number;
-  hostname: string;
-  machineId?: string;
-  /** As `uname -m` prints it. */
-  arch?: string;
-}
-
+export type JoinRequest = z.infer<typeof join.joinRequest>;
 /** POST /join/place, from a VM that has its certificates and a running daemon. */
-export interface PlaceRequest {
-  /** With the name of an existing peer, the VM replaces that peer's VM. */
-  name: string;
-  address: string;
-  /** Distinguishes the VM from earlier ones with the same name and address. */
-  instance: string;
-  /** Drives of a MinIO pool of its own. */
-  drives?: number;
-  /** Peer where Pulsar starts empty, if the replaced VM ran it. */
-  pulsarHost?: string;
-  idempotencyKey?: string;
-}
-
+export type PlaceRequest = z.infer<typeof join.placeRequest>;
 /** POST /join/token */
-export interface JoinTokenRequest {
-  validSeconds?: number;
-}
-
+export type JoinTokenRequest = z.input<typeof join.joinTokenRequest>;
 /** VMs can join with this token until it expires. It gives no other rights. */
-export interface JoinTokenReply {
-  token: string;
-  /** host:port of the daemon that admits them. */
-  endpoint: string;
-  /** ISO 8601, UTC. */
-  expiresAt: string;
-}
-
+export type JoinTokenReply = z.infer<typeof join.joinTokenReply>;
 /** The VM was admitted, and the others wait for its daemon. */
-export interface JoinReply {
-  clusterId: string;
-  /** SHA-256 (hex) of the cluster's token, which the VM's daemon accepts, too. */
-  tokenSha256: string;
-  certPem: string;
-  milvusCertPem: string;
-  expected: number;
-  /** Peers that have joined, including this one. */
-  joined: number;
-  /** E.g. clocks that differ. */
-  warnings: string[];
-}
-
+export type JoinReply = z.infer<typeof join.joinReply>;
 export type FormStepProgress = FormProgress["steps"][number];
 /** GET /form, and the reply of POST /form (202): progress of this peer. */
 export type FormProgress = z.infer<typeof replies.formProgress>;
@@ -241,14 +112,8 @@ export type JobState = Job["state"];
 export type JobStepReport = Job["steps"][number];
 /** GET /jobs/{id}. It is also stored like this in etcd. */
 export type Job = z.infer<typeof replies.jobReply>;
-
 /** POST /jobs. Returns the new job (201), or the one that was created before with the same idempotency key (200). */
-export interface JobRequest {
-  type: string;
-  params?: Record<string, unknown>;
-  idempotencyKey?: string;
-}
-
+export type JobRequest = z.infer<typeof requests.jobRequest>;
 /** GET /jobs?state&type&limit&after, newest first. */
 export type JobPage = z.infer<typeof replies.jobPage>;
 /** GET /jobs/types. */

@@ -347,3 +347,21 @@ export const jobTypeReply = z
 export const jobLogLine = z
   .object({ seq: z.int(), at: isoTime, level: z.enum(["info", "warn", "error"]), text: z.string() })
   .meta({ id: "JobLogLine" });
+
+export const certificateRequests = z
+  .object({
+    csrPem: z.string().describe("PKCS #10, for the key of this peer"),
+    milvusCsrPem: z.string().describe("the same for the key of its Milvus"),
+    caPem: z.string().describe("certificate of the CA that has to sign them"),
+    end: z.string().describe("when the first of the two certificates ends, ISO 8601"),
+    due: z
+      .boolean()
+      .describe(
+        "less than a third of their lifetime is left, and this peer can't renew them, because it doesn't have the CA's key",
+      ),
+    inEtcd: z.boolean().optional().describe("the peer's certificate has the name that etcd asks for"),
+    renews: z.boolean().optional().describe("this peer renews its certificates itself"),
+  })
+  .meta({ id: "CertificateRequests" });
+
+export const recordsReply = z.object({ signedSince: z.string().optional() });

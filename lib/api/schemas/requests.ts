@@ -42,9 +42,9 @@ export const formRequest = z.strictObject({
     .url({ protocol: /^https?$/ })
     .max(LIMITS.url)
     .optional(),
-  restoreFrom: z.string().regex(BACKUP_NAME).optional(),
-  allowUnencrypted: z.boolean().optional(),
-  caKeyPem: z.string().max(4096).optional(),
+  restoreFrom: z.string().regex(BACKUP_NAME).optional().describe("backup to restore afterwards, or `latest`"),
+  allowUnencrypted: z.boolean().optional().describe("accept that backup if it isn't encrypted"),
+  caKeyPem: z.string().max(4096).optional().describe("sent by `init`; Terraform writes it over SSH"),
 });
 
 export const stagedSecrets = z.strictObject({
@@ -60,4 +60,18 @@ const certificate = z.string().min(1).max(16_384);
 export const renewedCertificates = z.strictObject({
   certPem: certificate.describe("PEM"),
   milvusCertPem: certificate.describe("PEM"),
+});
+
+export const jobType = z.string().min(1).max(64);
+
+export const idempotencyKey = z
+  .string()
+  .regex(/^[\w.:-]{1,128}$/, "must be 1 to 128 letters, digits or _ . : -")
+  .optional()
+  .describe("a second request with the same key returns the job of the first one");
+
+export const jobRequest = z.strictObject({
+  type: jobType.describe("as GET /jobs/types names it"),
+  params: z.record(z.string(), z.unknown()).optional().describe("must match the schema of the type"),
+  idempotencyKey,
 });

@@ -58,3 +58,15 @@ export const planReply = z
     refusal: z.string().optional().describe("why etcd can't be formed again, if it can't"),
   })
   .meta({ id: "EtcdReformPlan" });
+
+const name = z.string().min(1).max(128);
+const cluster = z.string().min(1).describe("name of the cluster, as a confirmation");
+const without = z.array(name).optional().describe("unreachable peers to leave out");
+export const from = name.optional().describe("peer or snapshot to use; default: the highest revision");
+export const snapshot = name.describe("name of a file in backups/etcd on any peer");
+const force = z.boolean().optional().describe("even if there is no alarm");
+const rejoin = z.boolean().optional().describe("also include peers that are not part of the majority");
+
+export const nospaceRequest = z.strictObject({ cluster, force });
+export const reformRequest = z.strictObject({ cluster, from, rejoin, without });
+export const restoreRequest = z.strictObject({ cluster, snapshot, without });

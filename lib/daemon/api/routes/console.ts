@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { z } from "zod";
 import type { DaemonClient } from "../../../api/client";
-import { CONSOLE_JOBS, type ConsoleCode, type ConsoleSession } from "../../../api/observability";
+import { CONSOLE_JOBS, type ConsoleSession } from "../../../api/observability";
 import { BACKUP_NAME } from "../../../cluster/backups";
 import { hostPort } from "../../../cluster/host";
 import { Unauthorized } from "../../../util/errors";
@@ -9,9 +9,10 @@ import type { DaemonConfig } from "../../config";
 import type { LimitedAccess } from "../../console/access";
 import { JOB_ID } from "../../jobs/queue";
 import { jobReply } from "../../../api/schemas/replies";
+import { idempotencyKey } from "../../../api/schemas/requests";
+import { codeReply, sessionReply } from "../../../api/schemas/observability";
 import { route, type Route } from "../route";
 import { consolePageRoutes } from "./console-page";
-import { idempotencyKey } from "./jobs";
 
 export interface ConsoleDeps {
   readonly config: Pick<DaemonConfig, "identity" | "tls">;
@@ -21,19 +22,6 @@ export interface ConsoleDeps {
 }
 
 const post = { method: "POST", tag: "console" } as const;
-
-const codeReply: z.ZodType<ConsoleCode> = z.object({
-  code: z.string(),
-  endpoint: z.string().describe("host:port of the only daemon that accepts it"),
-  expiresAt: z.iso.datetime(),
-  fingerprint: z.string().describe("SHA-256 of that daemon's certificate"),
-});
-
-const sessionReply: z.ZodType<ConsoleSession> = z.object({
-  role: z.enum(["read", "operate"]),
-  peer: z.string(),
-  csrfToken: z.string().describe("send it as x-csrf-token with every request"),
-});
 
 export function consoleRoutes(deps: ConsoleDeps): Route[] {
   return [...consolePageRoutes(), codeRoute(deps), ...sessionRoutes(deps), ...jobRoutes(deps)];

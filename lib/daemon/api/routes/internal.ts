@@ -9,6 +9,7 @@ import { HEARTBEATS_PATH } from "../../supervisor/network/heartbeats";
 import type { TermGate } from "../../tasks/remote";
 import { type PeerTask, type TaskContext, TERM_HEADER } from "../../tasks/task";
 import { InvalidRequest } from "../problem";
+import { recordsReply } from "../../../api/schemas/replies";
 import { route, type Route } from "../route";
 import { formRequest } from "../../../api/schemas/requests";
 
@@ -59,7 +60,7 @@ function recordsRoute({ records }: InternalDeps): Route {
     replies: {
       200: {
         description: "The revision; absent while there may be daemons that don't sign",
-        schema: z.object({ signedSince: z.string().optional() }),
+        schema: recordsReply,
       },
     },
     handle: async () => ({ body: records() }),

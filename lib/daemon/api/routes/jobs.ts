@@ -7,6 +7,7 @@ import { JOB_ID } from "../../jobs/queue";
 import type { JobTypes } from "../../jobs/types";
 import type { Records, Snapshot } from "../../store/records";
 import { jobPage, jobReply, jobTypeReply } from "../../../api/schemas/replies";
+import { jobRequest, jobType } from "../../../api/schemas/requests";
 import { route, type Route, type RouteReply } from "../route";
 import { atRevision, readQuery } from "./cluster";
 
@@ -24,20 +25,6 @@ const MAX_LIMIT = 500;
 
 const job = { tag: "jobs", access: "member" } as const;
 const one = z.object({ id: z.string().regex(JOB_ID, "must be the id of a job") });
-const jobType = z.string().min(1).max(64);
-
-export const idempotencyKey = z
-  .string()
-  .regex(/^[\w.:-]{1,128}$/, "must be 1 to 128 letters, digits or _ . : -")
-  .optional()
-  .describe("a second request with the same key returns the job of the first one");
-
-const jobRequest = z.strictObject({
-  type: jobType.describe("as GET /jobs/types names it"),
-  params: z.record(z.string(), z.unknown()).optional().describe("must match the schema of the type"),
-  idempotencyKey,
-});
-
 const listQuery = readQuery.extend({
   state: z.enum(["queued", "running", "succeeded", "failed", "cancelled"]).optional(),
   type: jobType.optional(),

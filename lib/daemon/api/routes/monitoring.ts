@@ -1,10 +1,11 @@
 import type { Readable } from "node:stream";
 import { z } from "zod";
-import type { HostReply, ProbeSample, ProbesReply, ReadTokenReply } from "../../../api/observability";
+import type { HostReply, ProbeSample, ReadTokenReply } from "../../../api/observability";
 import type { ClusterSpec } from "../../../cluster/spec";
 import { targetGroups } from "../../metrics/components";
 import { METRICS_TYPE } from "../../metrics/text";
 import { SAMPLE_MS } from "../../supervisor/probe-history";
+import { probesReply, readTokenReply, targetsReply } from "../../../api/schemas/observability";
 import { route, type Route } from "../route";
 import { name } from "./cluster";
 
@@ -19,29 +20,6 @@ export interface MonitoringDeps {
 
 const TEN_YEARS_SECONDS = 10 * 366 * 86_400;
 const read = { method: "GET", tag: "peer", access: "member", role: "read", isPolled: true } as const;
-
-const readTokenReply: z.ZodType<ReadTokenReply> = z.object({
-  name: z.string(),
-  endpoints: z.array(z.string()),
-  caCertPem: z.string(),
-  token: z.string(),
-  expiresAt: z.iso.datetime().optional(),
-});
-
-const targetsReply = z.array(
-  z.object({ targets: z.array(z.string()), labels: z.record(z.string(), z.string()) }),
-);
-
-const probesReply: z.ZodType<ProbesReply> = z.object({
-  intervalMs: z.int(),
-  samples: z.array(
-    z.object({
-      atMs: z.int().describe("start of the interval, since 1970"),
-      latencyMs: z.int().optional().describe("of its slowest successful probe"),
-      failures: z.int(),
-    }),
-  ),
-});
 
 export function monitoringRoutes(deps: MonitoringDeps): Route[] {
   return [

@@ -1,4 +1,3 @@
-import { z } from "zod";
 import type {
   FormProgress,
   FormRequest,
@@ -7,7 +6,8 @@ import type {
   StagedSecrets,
   TeardownRequest,
 } from "../../../api/wire";
-import { drift, formProgress, repairReply } from "../../../api/schemas/replies";
+import { formProgress, repairReply } from "../../../api/schemas/replies";
+import { repairRequest } from "../../../api/schemas/changes";
 import { route, type Route } from "../route";
 import { formRequest, stagedSecrets, teardownRequest } from "../../../api/schemas/requests";
 
@@ -18,11 +18,6 @@ export interface PeerActions {
   repair(request: RepairRequest): Promise<RepairReply>;
   teardown(request: TeardownRequest): Promise<void>;
 }
-
-const repairRequest = formRequest.omit({ restoreFrom: true, allowUnencrypted: true }).extend({
-  generation: z.int().positive().describe("of the current spec"),
-  drift: z.array(drift).max(1_000).describe("what is missing on this peer, from GET /drift"),
-});
 
 /** Operations on this peer alone. */
 export function peerRoutes(actions: PeerActions): Route[] {

@@ -11,7 +11,7 @@ import { messageOf } from "../../../util/wait";
 import type { PlanOptions } from "../../rescue/plan";
 import { RESCUE_STEPS, type RescueStep } from "../../rescue/steps";
 import { EventStream } from "../event-stream";
-import { evidenceReply, nospaceReply, planReply } from "../../../api/schemas/rescue";
+import * as schemas from "../../../api/schemas/rescue";
 import { route, type Route } from "../route";
 
 /** Work that reports its progress line by line. It continues if the client disconnects. */
@@ -28,20 +28,11 @@ export interface RescueActions {
 
 const member = { tag: "cluster", access: "member" } as const;
 const internal = { tag: "internal", access: "peer" } as const;
-const name = z.string().min(1).max(128);
-const cluster = z.string().min(1).describe("name of the cluster, as a confirmation");
 const events = {
   description: "Events `line` with {text}, and finally `end` with the result, or `failed` with {detail}",
 };
 const EVENTS = { 200: { ...events, contentType: "text/event-stream" } };
 
-const options = {
-  from: name
-    .optional()
-    .describe("peer or snapshot whose data to use; default: the one with the highest revision"),
-  rejoin: z.boolean().optional().describe("also include peers that are not part of the majority"),
-};
-const names = z.array(name).describe("peers that don't answer, and are left out");
 const nameList = z.string().max(4096).optional().describe("names, separated by commas");
 
 /** To rescue etcd, through any peer. These routes work without a leader, and while etcd accepts no writes. */
@@ -62,7 +53,7 @@ function nospaceRoutes(actions: RescueActions): Route[] {
       method: "GET",
       path,
       summary: "Whether etcd is at its quota, and how large it is",
-      replies: { 200: { description: "Alarms and sizes", schema: nospaceReply } },
+      replies: { 200: { description: "Alarms and sizes", schema: schemas.nospaceReply } },
       handle: async () => ({ body: await actions.nospace() }),
     }),
     route({
@@ -70,7 +61,7 @@ function nospaceRoutes(actions: RescueActions): Route[] {
       method: "POST",
       path,
       summary: "Make room in etcd: compact, defragment, disarm",
-      body: z.strictObject({ cluster, force: z.boolean().optional().describe("even if there is no alarm") }),
+      body: schemas.nospaceRequest,
       replies: EVENTS,
       handle: async ({ body, signal }) => told(await actions.freeSpace(body), signal),
     }),
@@ -80,7 +71,7 @@ function nospaceRoutes(actions: RescueActions): Route[] {
 function quorumRoutes(actions: RescueActions): Route[] {
   const path = "/rescue/etcd-quorum";
   const query = z.object({
-    ...options,
+    from: schemas.from,
     rejoin: z
       .enum(["true", "false"])
       .optional()
@@ -94,7 +85,7 @@ function quorumRoutes(actions: RescueActions): Route[] {
       path,
       summary: "Whether etcd can be formed again, and from which data",
       query,
-      replies: { 200: { description: "What would be done", schema: planReply } },
+      replies: { 200: { description: "What would be done", schema: schemas.planReply } },
       handle: async ({ query: { without, ...o } }) => ({
         body: await actions.plan({ ...o, without: without?.split(",") }),
       }),
@@ -106,7 +97,7 @@ function quorumRoutes(actions: RescueActions): Route[] {
       summary: "Form etcd again from the data that is left",
       description:
         "Only if a majority of its members is lost for good. Keeps the old data in another directory.",
-      body: z.strictObject({ cluster, ...options, without: names.optional() }),
+      body: schemas.reformRequest,
       replies: EVENTS,
       handle: async ({ body, signal }) => told(await actions.reform(body), signal),
     }),
@@ -115,15 +106,14 @@ function quorumRoutes(actions: RescueActions): Route[] {
 
 function restoreRoutes(actions: RescueActions): Route[] {
   const path = "/rescue/restore-etcd";
-  const snapshot = name.describe("name of a file in backups/etcd on any peer");
   return [
     route({
       ...member,
       method: "GET",
       path,
       summary: "Whether a snapshot of etcd can be restored, and what would be lost",
-      query: z.object({ snapshot, without: nameList }),
-      replies: { 200: { description: "What would be done", schema: planReply } },
+      query: z.object({ snapshot: schemas.snapshot, without: nameList }),
+      replies: { 200: { description: "What would be done", schema: schemas.planReply } },
       handle: async ({ query: { snapshot: from, without } }) => ({
         body: await actions.plan({ restore: true, from, without: without?.split(",") }),
       }),
@@ -133,7 +123,7 @@ function restoreRoutes(actions: RescueActions): Route[] {
       method: "POST",
       path,
       summary: "Replace etcd's data with a snapshot, with or without quorum",
-      body: z.strictObject({ cluster, snapshot, without: names.optional() }),
+      body: schemas.restoreRequest,
       replies: EVENTS,
       handle: async ({ body: { snapshot: from, ...others }, signal }) =>
         told(await actions.reform({ ...others, restore: true, from }), signal),
@@ -149,9 +139,9 @@ function peerRoutes(actions: RescueActions): Route[] {
       method: "GET",
       path: "/internal/rescue",
       summary: "Data on this peer from which etcd could be formed again",
-      query: z.object({ snapshot: name.optional() }),
+      query: z.object({ snapshot: schemas.snapshot.optional() }),
       replies: {
-        200: { description: "State of its etcd, its data and its snapshots", schema: evidenceReply },
+        200: { description: "State of its etcd, its data and its snapshots", schema: schemas.evidenceReply },
       },
       handle: async ({ query }) => ({ body: await actions.evidence(query.snapshot) }),
     }),

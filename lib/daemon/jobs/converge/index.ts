@@ -1,9 +1,7 @@
-import { z } from "zod";
 import type { ChangeParams } from "../../../api/wire";
 import { backupOf, planChange } from "../../../plan/change";
 import type { ChangeStep, ChangeStepKind } from "../../../plan/step";
-import { drift } from "../../../api/schemas/replies";
-import { clusterSpec as spec } from "../../../api/schemas/requests";
+import { changeParams as params } from "../../../api/schemas/changes";
 import { BadJob, type JobStep, type JobType } from "../type";
 import { backup, reach } from "./backups";
 import { renew } from "./certificates";
@@ -20,21 +18,6 @@ import { admit, dismiss, stop } from "./peers";
 import { heal, repair } from "./repair";
 import { grant, revoke } from "./replace-secrets";
 import { switchToWoodpecker } from "./write-ahead-log";
-
-const params = z.strictObject({
-  from: spec.describe("The current spec, for which the change was planned"),
-  to: spec.describe("The spec that is wanted"),
-  unfinished: spec
-    .optional()
-    .describe(
-      "The target of a change that has not ended, as GET /spec reports it; the new change continues or undoes it",
-    ),
-  drift: z
-    .array(drift)
-    .max(1_000)
-    .optional()
-    .describe("Differences from `from` that GET /drift reports; the change fixes them"),
-}) satisfies z.ZodType<ChangeParams>;
 
 /** Brings a formed cluster to another spec, with exactly the steps that its plan shows. */
 export const converge: JobType<ChangeParams> = {
