@@ -1,7 +1,8 @@
 import * as http from "node:http";
 import type { Duplex } from "node:stream";
+import * as consume from "node:stream/consumers";
 import { messageOf } from "../util/wait";
-import { abortable, type Call, type Credentials, exchange } from "./exchange";
+import { type Call, type Credentials, exchange } from "./exchange";
 import { followDaemon, SIGN_MS } from "./keepalive";
 import type { ProblemReply } from "./wire";
 
@@ -55,16 +56,8 @@ export class Transport {
   constructor(private readonly options: TransportOptions) {}
 
   /** The whole answer as text, all within the deadline. */
-  async text(call: Call, deadlineMs: number): Promise<string> {
-    const limits = new Limits(call, deadlineMs, [this.options.signal]);
-    try {
-      const answer = await this.begin(call, limits);
-      return await textOf(answer.body);
-    } catch (error) {
-      throw this.unreachable(error, limits.signal);
-    } finally {
-      limits.end();
-    }
+  text(call: Call, deadlineMs: number): Promise<string> {
+    return this.request(call, deadlineMs, ({ body, close }) => consume.text(body).finally(close));
   }
 
   /** Whether the daemon answers at all, even with an error. */
@@ -76,44 +69,79 @@ export class Transport {
   }
 
   /** Resolves when the answer begins, within the deadline. Its body may take any time while the daemon is alive. */
-  async open(call: Call, deadlineMs: number, signal?: AbortSignal): Promise<OpenAnswer> {
-    const limits = new Limits(call, deadlineMs, [this.options.signal, signal]);
+  open(call: Call, deadlineMs: number, signal?: AbortSignal): Promise<OpenAnswer> {
+    return this.request(call, deadlineMs, (answer) => answer, signal);
+  }
+
+  /** The deadline ends when `read` has. */
+  private async request<T>(
+    call: Call,
+    ms: number,
+    read: (answer: OpenAnswer) => T,
+    signal?: AbortSignal,
+  ): Promise<Awaited<T>> {
+    const abort = new AbortController();
+    const cleanUps: (() => void)[] = [];
+    const close = (): void => cleanUps.splice(0).forEach((cleanUp) => cleanUp());
+    const fail = (why: string) => (): void => abort.abort(new Error(`${call.method} ${call.path} ${why}`));
+    const timer = setTimeout(fail(`timed out after ${ms} ms`), ms);
+    for (const given of [this.options.signal, signal])
+      if (given) cleanUps.push(onAbort(given, fail("was cancelled")));
     try {
-      const answer = await this.begin(call, limits);
-      limits.hasBegun((reason) => void answer.body.destroy(this.unreachable(reason, limits.signal)));
-      return answer;
+      const body = await this.send(call, abort, cleanUps);
+      const { statusCode = 0, headers } = body;
+      if (statusCode >= 300) throw await problemIn(this.options.servername, body, abort.signal);
+      return await read({ headers, body, close });
     } catch (error) {
-      limits.end();
-      throw this.unreachable(error, limits.signal);
+      close();
+      throw error instanceof DaemonError ? error : this.unreachable(abort.signal.reason ?? error);
+    } finally {
+      clearTimeout(timer);
     }
   }
 
-  private async begin(call: Call, limits: Limits): Promise<OpenAnswer> {
-    const { options: o } = this;
-    let answer = await this.send(call, limits);
-    const elsewhere = o.connectTo && redirection(answer);
-    if (elsewhere) {
-      const { hostname, port, pathname, search } = elsewhere;
-      const host = hostname.replace(/^\[|\]$/g, "");
-      const connect = (): Promise<Duplex> => o.connectTo!(host, Number(port || 443));
-      const there = new Transport({ ...o, servername: host, connect });
-      answer = await there.send({ ...call, path: pathname + search }, limits);
-    }
-    const { statusCode = 0, headers } = answer;
-    if (statusCode < 200 || statusCode >= 300) throw problemIn(o.servername, answer, await textOf(answer));
-    return { headers, body: answer, close: () => limits.end() };
+  /** Follows one redirection. */
+  private async send(
+    call: Call,
+    abort: AbortController,
+    cleanUps: (() => void)[],
+  ): Promise<http.IncomingMessage> {
+    const { connect, connectTo } = this.options;
+    let body: http.IncomingMessage | undefined;
+    const onLost = (reason: Error): void => {
+      // This comes first, or the body would fail with a mere "aborted".
+      body?.destroy(this.unreachable(reason));
+      abort.abort(reason);
+    };
+    const opening = connect();
+    const unfollow = followDaemon(() => this.answers(), onLost);
+    cleanUps.push(unfollow, () => void opening.then((raw) => raw.destroy()).catch(() => undefined));
+    const aborted = new Promise<never>((_, reject) => onAbort(abort.signal, reject));
+    const raw = await Promise.race([aborted, opening]);
+    const response = await Promise.race([aborted, exchange(raw, this.options, call, abort.signal)]);
+    const leader = connectTo && redirection(response);
+    if (!leader) return (body = response);
+    unfollow();
+    const servername = leader.hostname.replace(/^\[|\]$/g, "");
+    const there = {
+      servername,
+      connect: () => connectTo(servername, Number(leader.port || 443)),
+      connectTo: undefined,
+    };
+    const path = leader.pathname + leader.search;
+    return new Transport({ ...this.options, ...there }).send({ ...call, path }, abort, cleanUps);
   }
 
-  private async send(call: Call, limits: Limits): Promise<http.IncomingMessage> {
-    const raw = await limits.open(this.options.connect, () => this.answers());
-    return exchange(raw, this.options, call, limits.signal);
-  }
-
-  private unreachable(error: unknown, signal: AbortSignal): Error {
-    if (error instanceof DaemonError) return error;
-    const cause = signal.aborted ? (signal.reason as unknown) : error;
+  private unreachable(cause: unknown): Error {
     return new DaemonUnreachableError(this.options.servername, messageOf(cause), { cause });
   }
+}
+
+/** Returns a function that removes the listener. */
+function onAbort(signal: AbortSignal, listener: () => void): () => void {
+  if (signal.aborted) listener();
+  signal.addEventListener("abort", listener);
+  return () => signal.removeEventListener("abort", listener);
 }
 
 function redirection({ statusCode, headers }: http.IncomingMessage): URL | undefined {
@@ -122,87 +150,21 @@ function redirection({ statusCode, headers }: http.IncomingMessage): URL | undef
   return url.protocol === "https:" ? url : undefined;
 }
 
-async function textOf(body: http.IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of body) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString("utf8");
-}
-
-function problemIn(peer: string, { statusCode: status = 0, headers }: http.IncomingMessage, text: string) {
-  const problem = (tryJson(text) ?? {}) as Partial<ProblemReply>;
+async function problemIn(
+  peer: string,
+  body: http.IncomingMessage,
+  signal: AbortSignal,
+): Promise<DaemonError> {
+  const { statusCode: status = 0, headers } = body;
+  const problem: Partial<ProblemReply> =
+    (await consume.json(body).catch(() => signal.throwIfAborted())) ?? {};
   const whole: ProblemReply = {
     type: problem.type ?? "about:blank",
     title: problem.title ?? http.STATUS_CODES[status] ?? "error",
     status,
-    detail: problem.detail ?? "the answer carries no details; does something else listen on this port?",
+    detail: problem.detail ?? "the response has no details; does something else listen on this port?",
     requestId: problem.requestId,
   };
   const after = Number(headers["retry-after"]);
   return new DaemonError(peer, status, whole, Number.isFinite(after) && after > 0 ? after : undefined);
-}
-
-function tryJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Ends a request at its deadline, when it is cancelled, and when the daemon is gone, and closes its connections. */
-class Limits {
-  private readonly abort = new AbortController();
-  private readonly timer: NodeJS.Timeout;
-  private readonly opened: Duplex[] = [];
-  private readonly cancel: () => void;
-  private unfollow = (): void => undefined;
-  private onLost: ((reason: Error) => void) | undefined;
-
-  constructor(
-    { method, path }: Call,
-    ms: number,
-    private readonly signals: readonly (AbortSignal | undefined)[],
-  ) {
-    const fail = (why: string): void => this.abort.abort(new Error(why));
-    this.timer = setTimeout(() => fail(`no answer to ${method} ${path} within ${ms} ms`), ms);
-    this.cancel = () => fail(`${method} ${path} was cancelled`);
-    for (const signal of signals) {
-      if (signal?.aborted) this.cancel();
-      signal?.addEventListener("abort", this.cancel);
-    }
-  }
-
-  get signal(): AbortSignal {
-    return this.abort.signal;
-  }
-
-  /** Opens the connection. If it is ready only after the deadline, it is closed. */
-  async open(connect: () => Promise<Duplex>, answers: () => Promise<boolean>): Promise<Duplex> {
-    this.unfollow();
-    this.unfollow = followDaemon(answers, (reason) => this.lost(reason));
-    const opening = connect();
-    const late = (): void => void opening.then((s) => s.destroy()).catch(() => undefined);
-    const stream = await abortable(this.signal, opening, late);
-    this.opened.push(stream);
-    return stream;
-  }
-
-  /** The answer has begun, so the deadline is met. From now on, `onLost` tells the reader of the body that the daemon is gone. */
-  hasBegun(onLost: (reason: Error) => void): void {
-    this.onLost = onLost;
-    clearTimeout(this.timer);
-  }
-
-  end(): void {
-    clearTimeout(this.timer);
-    this.unfollow();
-    for (const signal of this.signals) signal?.removeEventListener("abort", this.cancel);
-    for (const stream of this.opened) stream.destroy();
-  }
-
-  private lost(reason: Error): void {
-    // This comes first, or the body would fail with a mere "aborted".
-    this.onLost?.(reason);
-    this.abort.abort(reason);
-  }
 }

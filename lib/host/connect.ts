@@ -143,7 +143,7 @@ export async function openChannel(
 /** Rejects when the time is over, or the signal fires, unless `end` comes first. */
 function late(ms: number, signal: AbortSignal | undefined, end: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
-    const timer = setTimeout(() => reject(new Error(`no answer within ${Math.round(ms / 1_000)} s`)), ms);
+    const timer = setTimeout(() => reject(new Error(`timed out after ${Math.round(ms / 1_000)} s`)), ms);
     end.addEventListener("abort", () => clearTimeout(timer));
     signal?.addEventListener("abort", () => reject(signal.reason as Error), { signal: end });
   });

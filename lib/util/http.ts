@@ -61,7 +61,10 @@ export class HttpClient implements Http {
       };
       const request = this.request(url, { method, headers }, receive);
       request.on("error", reject).end(body);
-      timer = setTimeout(() => request.destroy(new HttpTimeout(`no answer in ${timeoutMs} ms`)), timeoutMs);
+      timer = setTimeout(
+        () => request.destroy(new HttpTimeout(`timed out after ${timeoutMs} ms`)),
+        timeoutMs,
+      );
     }).finally(() => clearTimeout(timer));
   }
 

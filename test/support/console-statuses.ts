@@ -26,7 +26,7 @@ const unreachable = ({ name, address }: PeerStatus): PeerStatus => {
     address,
     reachable: false,
     components: [],
-    error: "no answer to GET /status within 2000 ms",
+    error: "GET /status timed out after 2000 ms",
   };
 };
 

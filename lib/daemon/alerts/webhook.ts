@@ -74,10 +74,10 @@ export class Webhook {
       const { status } = await http.send({ method: "POST", url, headers, body, timeoutMs: REQUEST_MS });
       if (status >= 200 && status < 300) return undefined;
       const isFinal = status < 500 && status !== 408 && status !== 429;
-      return { why: `the receiver answers ${status}`, isFinal };
+      return { why: `the receiver responded with ${status}`, isFinal };
     } catch (error) {
       // Not the message: it may name the host, which is part of the secret.
-      return { why: (error as NodeJS.ErrnoException).code ?? "no answer", isFinal: false };
+      return { why: (error as NodeJS.ErrnoException).code ?? "no response", isFinal: false };
     }
   }
 }

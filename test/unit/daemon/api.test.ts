@@ -165,7 +165,7 @@ describe("over TLS", () => {
       connect,
     }).status();
     await expect(waiting).rejects.toThrow(
-      "peer-3: its daemon cannot be reached: no answer to GET /status within 100 ms",
+      "peer-3: its daemon cannot be reached: GET /status timed out after 100 ms",
     );
     silent.close();
   });

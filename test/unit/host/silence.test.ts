@@ -67,7 +67,7 @@ test("gives up after 10 s if a forwarded port doesn't answer", async () => {
   const failed = failureOf(host.forward("127.0.0.1", 19500));
   await clock.pass(11);
   expect(failed.is?.message).toMatch(
-    /connect to 127\.0\.0\.1:19500 from the host failed: no answer within 10 s/,
+    /connect to 127\.0\.0\.1:19500 from the host failed: timed out after 10 s/,
   );
 });
 

@@ -13,7 +13,7 @@ test.each(SERVERS)("gives up at the deadline if the server %s", async (_what, li
   const server = http.createServer(listener).listen(0, "127.0.0.1");
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  await expect(new HttpClient().get(url, 300)).rejects.toThrow("no answer in 300 ms");
+  await expect(new HttpClient().get(url, 300)).rejects.toThrow("timed out after 300 ms");
   server.closeAllConnections();
   server.close();
 });

@@ -193,7 +193,7 @@ test("a refused alert is dropped, and the next one is sent", async () => {
   webhook.post('{"n":2}');
   await received(1);
   expect(receiver.bodies).toEqual([{ n: 2 }]);
-  expect(log.lines.join()).toContain("the receiver answers 400: this alert is dropped");
+  expect(log.lines.join()).toContain("the receiver responded with 400: this alert is dropped");
 });
 
 test("if there is no receiver, the alert is dropped after the last attempt, and no log contains the URL", async () => {
