@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { build, type BuildOptions, type Metafile, type Plugin } from "esbuild";
 import { Root } from "protobufjs";
+import { docsScript } from "../lib/daemon/api/docs-script";
 import { consoleAssets } from "../lib/daemon/console/assets";
 
 /**
@@ -53,7 +54,6 @@ export async function bundle(entry: string, outfile: string, options: BuildOptio
     keepNames: true,
     legalComments: "none",
     logLevel: "warning",
-    loader: { ".gz": "base64" },
     plugins: [
       withoutNativeModules,
       withoutBulkWriter,
@@ -102,15 +102,16 @@ const withEmbeddedEtcdProto: Plugin = {
   },
 };
 
-/**
- * The daemon serves a page that describes its API, so the bundle contains the page's script, compressed. `overrides` in package.json leave
- * out most of that script's dependencies, which aren't needed to run it.
- */
+/** The daemon serves a page that describes its API, so the bundle contains the page's script, compressed. */
 const withEmbeddedDocsScript: Plugin = {
   name: "with-embedded-docs-script",
   setup(esbuild) {
+    esbuild.onLoad({ filter: /rapidoc-min\.js$/ }, async () => ({
+      contents: await docsScript(),
+      loader: "base64",
+    }));
     esbuild.onLoad({ filter: /[\\/]daemon[\\/]api[\\/]docs-script\.ts$/ }, ({ path }) => ({
-      contents: `import script from "rapidoc/dist/rapidoc-min.js.gz";
+      contents: `import script from "rapidoc";
         export const docsScript = async () => Buffer.from(script, "base64");`,
       loader: "js",
       resolveDir: dirname(path),
