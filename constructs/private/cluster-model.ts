@@ -17,6 +17,9 @@ import { isPulsarSingleton } from "./queue-input";
 import { specInput, UNKNOWN_REGISTRY } from "./spec-input";
 import { treeProblems } from "./tree-problems";
 
+/** On each side, in the program's order as a ring. So up to five peers all probe each other. */
+const NEIGHBOURS = 2;
+
 /** Finds the parts of a cluster in the construct tree, and compiles and checks its specification. */
 export class ClusterModel {
   private last?: Compiled;
@@ -67,12 +70,18 @@ export class ClusterModel {
     return portNumbers(this.compiled.listeners.get(peer) ?? []);
   }
 
-  /** host:port of everything on other peers that this one connects to. */
+  /** `host:port,port` of the peers that this one probes: its neighbours, and those that have its images. Probing all would be quadratic. */
   reachabilityOf(peer: PeerNode): string[] {
-    const others = [...this.compiled.listeners].filter(([other]) => other !== peer);
-    return others.flatMap(([{ address }, uses]) =>
-      portNumbers(uses.filter((use) => use.remote)).map((port) => hostPort(address, port)),
-    );
+    const all = [...this.compiled.listeners];
+    const own = all.findIndex(([other]) => other === peer);
+    const registry = this.daemonImage.replace(/(:\d+)?\/.*/, "");
+    return all.flatMap(([{ address }, uses], i) => {
+      const distance = Math.min(Math.abs(i - own), all.length - Math.abs(i - own));
+      const isProbed = i !== own && (distance <= NEIGHBOURS || i === 0 || address === registry);
+      if (!isProbed) return [];
+      const [first, ...more] = portNumbers(uses.filter((use) => use.remote));
+      return [hostPort(address, first!), ...more].join(",");
+    });
   }
 
   /** Mount points that a peer needs, if any. They may be tokens. */

@@ -77,7 +77,7 @@ function poolLine(f: PoolFacts): string {
   );
 }
 
-function queueLine(queue: QueueSpec): string {
+export function queueLine(queue: QueueSpec): string {
   switch (queue.kind) {
     case "pulsarSingleton":
       return `Pulsar: one, on ${queue.host}; while that peer is away no write is accepted, and reads are eventually consistent only`;

@@ -1,6 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformOutput, Testing } from "cdktf";
 import { Construct } from "constructs";
+import { endpointsToReach } from "../../../lib/provider/resources/peer/schema";
 import { version } from "../../../package.json";
 import { DataMilvusStatus, MinioWidePool, Peer, PulsarSingleton, SmokeTest } from "../../../constructs";
 import { addPeers, addresses, newCluster, newStack, only, ssh, synth, threePeers } from "./support";
@@ -149,7 +150,8 @@ describe("Peer", () => {
 
   it("must reach all ports of the other peers, except those on loopback", () => {
     const { stack } = threePeers();
-    const { reachability } = synth(stack).resource.milvus_peer?.["vectors_peer-1_6218EDFB"] ?? {};
+    const peer = synth(stack).resource.milvus_peer?.["vectors_peer-1_6218EDFB"];
+    const reachability = endpointsToReach({ reachability: peer?.reachability as string[] });
     expect(reachability).toEqual(
       expect.arrayContaining([
         "198.18.0.12:6650",

@@ -70,6 +70,15 @@ test("one of two new peers pulls the image, and the other one copies it from the
   expect((await bring(second)).image.how).toBe("present");
 });
 
+test("a peer copies from the first one, even if that is no neighbour", async () => {
+  const { peers, ports } = daemons.spec;
+  const reachability = [`${peers[1]!.address}:2380,${ports.daemon}`];
+  const { release } = await bring(0, { address: peers[0]!.address, reachability });
+  daemons.peers[0]!.images.here.set(IMAGE, Buffer.from("x"));
+  release();
+  expect((await bring(1, { reachability })).image.how).toBe("copied");
+});
+
 test("if the first peer fails, the other one pulls the image itself", async () => {
   // Only the first pull on either VM fails.
   const marker = join(vms[0]!.local.dir, "has-failed");

@@ -5,6 +5,7 @@ import { checkNewPeerName } from "../../../cluster/validators";
 import { clientEndpoint } from "../../../cluster/virtual-ip";
 import { openPortsWarnings } from "../../../plan/firewall";
 import { formSteps } from "../../../plan/form";
+import { overview } from "../../../plan/overview";
 import { knownVulnerabilities } from "../../../plan/vulnerabilities";
 import { links, summary } from "../../../plan/summary";
 import { hasUnknown, UNKNOWN, type Diagnostics, type DraftModel, type PlanContext } from "../../framework";
@@ -83,6 +84,10 @@ function planCreation(c: PlanContext<ClusterAttributes>, spec: ClusterSpec, want
       "restore_from",
     ]);
   describe(c.planned, spec, wanted);
+  // Only a warning appears between the plan and the approval prompt.
+  const lines = overview(spec).map((line) => `- ${line}`);
+  const details = "For details, see the attributes resilience, links, rollout and rendered.";
+  c.diagnostics.warning(`Summary of the new cluster ${spec.name}`, [...lines, "", details].join("\n"));
 }
 
 /** Known only after the change. */

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { DaemonClient } from "../../../api/client";
+import { withoutPort } from "../../../cluster/host";
 import type { Host, ImageOptions, ImageResult, ImageSource } from "../../../host";
 import { log } from "../../log";
-import type { PeerModel } from "./schema";
+import { endpointsToReach, type PeerModel } from "./schema";
 
 /** If several peers need the same image, only the first one gets it, and the others wait until they can copy it. */
 class FirstOne {
@@ -34,6 +35,8 @@ const BUSY_MS = 2_000;
 const WAIT_TIMEOUT_MS = 10 * 60_000;
 /** This process prepares all peers of one apply. */
 const first = new FirstOne();
+/** By cluster, the address of the first peer that this process has given the image. It may be no neighbour of the next. */
+const seeds = new Map<string, string>();
 
 /**
  * Brings the daemon's image to the VM. It comes from the archive if there is one, otherwise from a registry in the same network, from another peer, or
@@ -48,13 +51,19 @@ export async function bringImage(peer: PeerModel, host: Host): Promise<Brought> 
     return { image: await ensureImage(host, { ...o, archive: image_archive }), release: noOne };
   const present = await presentImage(host, reference);
   if (present) return { image: present, release: noOne };
-  const sources = sourcesOf(peer, host);
+  const others = endpointsToReach(peer)
+    .filter((endpoint) => endpoint.endsWith(`:${peer.daemon_port}`))
+    .map(withoutPort);
   // A registry in their own network can serve all peers at once.
-  const waits = sources.length > 0 && !isFromNear(reference);
+  const waits = others.length > 0 && !isFromNear(reference);
   const release = waits ? await first.turn(`${peer.cluster_id} ${reference}`) : noOne;
   try {
-    const nearby = sources.length > 0 ? await pulledNearby(host, o) : undefined;
-    return { image: nearby ?? (await copied(peer, host, sources)) ?? (await ensureImage(host, o)), release };
+    const nearby = others.length > 0 ? await pulledNearby(host, o) : undefined;
+    const seed = waits ? (seeds.get(peer.cluster_id) ?? []) : [];
+    const sources = sourcesOf(peer, host, [...new Set(others.concat(seed))]);
+    const image = nearby ?? (await copied(peer, host, sources)) ?? (await ensureImage(host, o));
+    if (!seeds.has(peer.cluster_id)) seeds.set(peer.cluster_id, peer.address);
+    return { image, release };
   } catch (error) {
     release();
     throw error;
@@ -102,9 +111,11 @@ async function copied(
 }
 
 /** Daemons of the other peers, as the VM reaches them. */
-function sourcesOf({ reachability, daemon_port, ca_cert_pem, token }: PeerModel, host: Host): ImageSource[] {
-  const at = new RegExp(`^\\[?(.+?)\\]?:${daemon_port}$`);
-  const addresses = (reachability ?? []).flatMap((place) => at.exec(place)?.[1] ?? []);
+function sourcesOf(
+  { daemon_port, ca_cert_pem, token }: PeerModel,
+  host: Host,
+  addresses: string[],
+): ImageSource[] {
   return addresses.map((address) => {
     const connect = (): ReturnType<Host["forward"]> => host.forward(address, daemon_port);
     const o = { caPem: ca_cert_pem, servername: address, token, timeoutMs: ASK_MS, connect };

@@ -6,12 +6,12 @@ import { DiagnosticsError, type Context, type Diagnostic } from "../../framework
 import { log } from "../../log";
 import type { PeerSession } from "../peer-session";
 import { bringImage } from "./image";
-import { namesOf, type PeerModel } from "./schema";
+import { endpointsToReach, namesOf, type PeerModel } from "./schema";
 
 /** Inspects the VM, and reports all problems at once. Throws if one of them makes the VM unusable. */
 export async function inspect(peer: PeerModel, host: Host, { diagnostics }: Context): Promise<HostFacts> {
   const { preflight } = await import("../../../host/index.js");
-  log.info(`${peer.name}: looking at ${host.target}`);
+  log.info(`${peer.name}: inspecting ${host.target}`);
   const { findings, facts } = await preflight(host, {
     address: peer.address,
     clusterId: peer.cluster_id,
@@ -20,7 +20,7 @@ export async function inspect(peer: PeerModel, host: Host, { diagnostics }: Cont
     registries: [registryOf(peer.daemon_image)].filter((registry) => registry !== ""),
     installDocker: peer.install_docker,
     requiredPorts: peer.required_ports ?? [peer.daemon_port],
-    reachability: peer.reachability ?? [],
+    reachability: endpointsToReach(peer),
   });
   const found = findings.map((f) => diagnostic(peer.name, f));
   if (found.some((d) => d.severity === "error")) throw new DiagnosticsError(found);
@@ -89,7 +89,7 @@ function disksOf(peer: PeerModel): { mountPoints: readonly string[]; dataDirs: r
 async function proxyOf(peer: PeerModel): Promise<ProxyOptions | undefined> {
   if (peer.proxy === null) return undefined;
   const { directHosts } = await import("../../../host/index.js");
-  const reach = peer.reachability ?? [];
+  const reach = endpointsToReach(peer);
   return { url: peer.proxy, noProxy: directHosts([peer.address, ...reach], peer.daemon_image) };
 }
 

@@ -104,7 +104,7 @@ export const peerAttributes = {
   reachability: list("string", {
     optional: true,
     description:
-      "`host:port` of other peers that no firewall may block for this VM. Checked before anything is changed. Default: none.",
+      "`host:port` or `host:port,port` of other peers that no firewall may block for this VM. Checked before anything is changed. Default: none.",
   }),
   id: string({ computed: true, keep: true, description: "Id of the prepared VM." }),
   recorded_host_key: string({
@@ -150,4 +150,13 @@ export type PeerModel = Model<typeof peerAttributes>;
 /** What the certificates of a peer are valid for. */
 export function namesOf({ name, address, virtual_ip: virtualIp }: PeerModel): Omit<PeerCertOptions, "days"> {
   return { name, address, virtualIp: virtualIp ?? undefined };
+}
+
+/** Each `host:port` of `reachability`. */
+export function endpointsToReach({ reachability }: Pick<PeerModel, "reachability">): string[] {
+  return (reachability ?? []).flatMap((entry) => {
+    const host = entry.slice(0, entry.lastIndexOf(":") + 1);
+    const ports = entry.slice(host.length).split(",");
+    return ports.map((port) => host + port);
+  });
 }
