@@ -25,7 +25,7 @@ exec ip address delete "$1" dev "$2"`;
 /** Exits with 1 if another host has the address. With IPv6, a VM that has it responds to its own solicitation. */
 const PROBE = {
   ip: `exec arping -D -q -c 1 -I "$2" "\${1%/*}"`,
-  ip6: `! ndisc6 -q -m -r 1 -w 300 "\${1%/*}" "$2" | grep : | grep -qvi "$3"`,
+  ip6: `command -v ndisc6 >/dev/null || exit 127; ! ndisc6 -q -m -r 1 -w 300 "\${1%/*}" "$2" | grep : | grep -qvi "$3"`,
 };
 /** A VM's network can return later than its CPUs. */
 export const RESUME_PROBES = { count: 10, intervalMs: 200 };
