@@ -28,6 +28,8 @@ export function lostSessions({ activeStandby }: ProcessSpec, sessions: Sessions,
     Object.entries(sessions).some(
       ([key, session]) => key.startsWith(`${MILVUS_SESSIONS}${name}-`) && isAt(session, address),
     );
+  // During an upgrade to 2.6, one mixcoord runs while the committed spec still names three coordinators.
+  if (hasSession("mixcoord")) return [];
   return activeStandby.map((section) => section.toLowerCase()).filter((name) => !hasSession(name));
 }
 

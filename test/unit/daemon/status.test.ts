@@ -281,6 +281,13 @@ describe("the status of one peer", () => {
     expect(activeCoordinators(sessions, "198.18.0.1")).toEqual([]);
   });
 
+  test("a coordinator of 2.6 lacks none, although the upgrade isn't committed yet", () => {
+    const old = familyOf("v2.5.27").roles.find((role) => role.name === "coord")!;
+    const sessions = { "by-dev/meta/session/mixcoord-7": session("198.18.0.11:22125") };
+    expect(lostSessions(old, sessions, "198.18.0.11")).toEqual([]);
+    expect(lostSessions(old, sessions, "198.18.0.12")).toHaveLength(3);
+  });
+
   test("lists only mixcoord for Milvus 2.6, although it also registers under the old names", () => {
     const session = JSON.stringify({ ServerID: 1, Address: "198.18.0.11:22125" });
     const places = ["mixcoord", "rootcoord", "datacoord", "querycoord"].map((name) => [
