@@ -48,14 +48,14 @@ export const collection: Driver<"collection"> = {
     const { calls } = s;
     const target = { ...to, name: live.name, replicas: to.replicas ?? live.replicas };
     const needsRelease = steps.some(({ effect }) => effect === "downtime");
-    if (needsRelease && to.loaded) await rehearse(s, target);
+    if (needsRelease && to.loaded) await dryRun(s, target);
     for (const step of steps) if (step.effect !== "downtime") await applyStep(s, live, target, step);
     if (needsRelease) await calls.ask(`release ${fullName(live)}`, "ReleaseCollection", where(live));
     for (const step of steps) if (step.effect === "downtime") await applyStep(s, live, target, step);
-    if (to.loaded && (needsRelease || !live.loaded || target.replicas !== live.replicas)) {
+    if (to.loaded && (needsRelease || !live.loaded || target.replicas !== live.replicas))
       await startLoad(calls, target);
-      await untilLoaded(calls, target);
-    }
+    // An interrupted apply may have started the load.
+    if (to.loaded) await untilLoaded(calls, target);
     // Last: after a failure, Terraform still knows the old name.
     const rename = { db_name: to.database, oldName: live.name, newName: to.name, newDBName: to.database };
     if (to.name !== live.name) await calls.ask(`rename ${fullName(live)}`, "RenameCollection", rename);
@@ -70,7 +70,7 @@ export const collection: Driver<"collection"> = {
 };
 
 /** Tries the new settings on an empty collection, so that one that Milvus rejects doesn't leave the real one released. */
-async function rehearse({ calls }: Session, c: Collection): Promise<void> {
+async function dryRun({ calls }: Session, c: Collection): Promise<void> {
   const scratch = {
     ...c,
     name: `milvus_onprem_trial_${randomBytes(6).toString("hex")}`,

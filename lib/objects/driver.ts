@@ -7,6 +7,11 @@ export interface Session {
   /** As root. */
   readonly calls: MilvusCalls;
   readonly version: string;
+  readonly asUser: <T>(
+    user: string,
+    password: string,
+    work: (calls: MilvusCalls) => Promise<T>,
+  ) => Promise<T>;
   /** Whether Milvus accepts a login. */
   readonly accepts: (user: string, password: string) => Promise<boolean>;
 }
@@ -23,7 +28,7 @@ export interface Driver<K extends Kind> {
     change: ObjectChange<K>,
     steps: readonly ObjectStep[],
   ): Promise<unknown>;
-  drop(s: Session, live: Declared<K>): Promise<unknown>;
+  drop(s: Session, live: Declared<K>, password?: string): Promise<unknown>;
 }
 
 /** The entries that some declaration has. */

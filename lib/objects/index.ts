@@ -7,6 +7,7 @@ import type { Declared, Kind } from "../cluster/schema/objects";
 import { isRefusal } from "../milvus/client";
 import { objectSteps, stepText } from "../plan/objects";
 import { BadRequest, Conflict } from "../util/errors";
+import { effectiveRoles } from "./access-cache";
 import { alias } from "./alias";
 import { collection, rowCount } from "./collection";
 import { database } from "./database";
@@ -72,7 +73,7 @@ export function dropObject<K extends Kind>(
 ): Promise<void> {
   return withSession(at, async (s) => {
     const live = await DRIVERS[kind].read(s, query, query.declared ? [query.declared] : []);
-    if (live) await DRIVERS[kind].drop(s, live);
+    if (live) await DRIVERS[kind].drop(s, live, query.password);
   });
 }
 
@@ -82,19 +83,24 @@ async function read<K extends Kind>(s: Session, kind: K, query: ObjectQuery<K>):
   if (!object) return { object: null };
   if (kind === "collection")
     return { object, rows: await rowCount(s.calls, object as Declared<"collection">).catch(() => undefined) };
-  return { object, passwordWorks: password === undefined ? undefined : await s.accepts(name, password) };
+  if (password === undefined) return { object };
+  if (!(await s.accepts(name, password))) return { object, passwordWorks: false };
+  const roles = await effectiveRoles(s, name, password, (object as Declared<"user">).roles ?? []);
+  return { object: { ...object, roles }, passwordWorks: true };
 }
 
 /** It continues if the client disconnects: stopping half-way could leave a collection released. */
 function withSession<T>({ open, version }: MilvusEndpoint, work: (s: Session) => Promise<T>): Promise<T> {
   const signal = AbortSignal.timeout(APPLY_OBJECT_MS);
+  const asUser: Session["asUser"] = (username, password, call) =>
+    withMilvus({ milvus: { open: () => open({ username, password }) }, signal }, call);
   // Some versions let anybody connect, and check the password only after that.
   const accepts = (username: string, password: string): Promise<boolean> =>
-    withMilvus({ milvus: { open: () => open({ username, password }) }, signal }, (calls) =>
-      calls.version(),
-    ).then(
+    asUser(username, password, (calls) => calls.version()).then(
       () => true,
       (error: unknown) => (isRefusal(error) ? false : Promise.reject(error)),
     );
-  return withMilvus({ milvus: { open: () => open() }, signal }, (calls) => work({ calls, version, accepts }));
+  return withMilvus({ milvus: { open: () => open() }, signal }, (calls) =>
+    work({ calls, version, asUser, accepts }),
+  );
 }

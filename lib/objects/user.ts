@@ -1,7 +1,9 @@
 import type { ObjectChange } from "../api/objects";
 import { listRoles, listUsers, operateUserRole } from "../backups/portable/access";
 import { MilvusRefusal } from "../backups/portable/errors";
+import type { Declared } from "../cluster/schema/objects";
 import { Conflict } from "../util/errors";
+import { effectiveRoles, hasAccessCache, untilCached } from "./access-cache";
 import type { Driver, Session } from "./driver";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -18,32 +20,56 @@ export const user: Driver<"user"> = {
     });
   },
 
-  async update(s, { name }, change) {
+  async update(s, live, change) {
     const { roles: wanted = [] } = change.to;
     const known = await listRoles(s.calls);
     const missing = wanted.find((role) => !known.includes(role));
     if (missing !== undefined)
       throw new Conflict(`there is no role ${missing}; declare it, or correct the name`);
-    await setPassword(s, change);
-    await setRoles(s, name, wanted);
+    await setPassword(s, live, change);
+    await setRoles(s, live.name, wanted, change.password);
   },
 
-  async drop(s, { name }) {
-    await setRoles(s, name, []);
+  async drop(s, { name }, password) {
+    // Newer versions remove the roles with the user.
+    if (!hasAccessCache(s)) await setRoles(s, name, []);
+    const logsIn =
+      password !== undefined &&
+      (await s.accepts(name, password)) &&
+      !(await s.accepts(name, `not ${password}`));
     await s.calls.ask(`drop user ${name}`, "DeleteCredential", { username: name });
+    if (logsIn) await untilCached(s, `drop user ${name}`, async () => !(await s.accepts(name, password)));
   },
 };
 
-async function setRoles(s: Session, name: string, wanted: readonly string[]): Promise<void> {
+/** With the password, it waits until the new roles are in effect. */
+async function setRoles(
+  s: Session,
+  name: string,
+  wanted: readonly string[],
+  password?: string,
+): Promise<void> {
   const { roles = [] } = (await user.read(s, { name }, [])) ?? {};
+  const effective = async (among: readonly string[]): Promise<readonly string[]> =>
+    password === undefined ? among : effectiveRoles(s, name, password, among);
+  const present = await effective(roles);
   for (const role of new Set(wanted))
-    if (!roles.includes(role)) await operateUserRole(s.calls, "AddUserToRole", name, role);
+    if (!present.includes(role)) await operateUserRole(s.calls, "AddUserToRole", name, role);
+  await untilCached(
+    s,
+    `grant roles to ${name}`,
+    async () => (await effective(wanted)).length === wanted.length,
+  );
   for (const role of roles)
     if (!wanted.includes(role)) await operateUserRole(s.calls, "RemoveUserFromRole", name, role);
 }
 
 /** Even root needs the current password to change it. Without that, the user is created again. */
-async function setPassword(s: Session, change: ObjectChange<"user">): Promise<void> {
+async function setPassword(
+  s: Session,
+  { roles = [] }: Declared<"user">,
+  change: ObjectChange<"user">,
+): Promise<void> {
   const { to, password, oldPassword = password } = change;
   if (password === undefined || (oldPassword === password && (await s.accepts(to.name, password)))) return;
   const request = { username: to.name, oldPassword: base64(oldPassword!), newPassword: base64(password) };
@@ -53,5 +79,9 @@ async function setPassword(s: Session, change: ObjectChange<"user">): Promise<vo
     if (!(error instanceof MilvusRefusal && /old password/i.test(error.message))) throw error;
     await user.drop(s, to);
     await user.create(s, change);
+    // The drop has reached the proxy when the old roles are gone. That never shows if `public` may list all grants.
+    const isDropped = async (): Promise<boolean> =>
+      (await effectiveRoles(s, to.name, password, roles)).length === 0;
+    if (hasAccessCache(s)) await untilCached(s, `drop user ${to.name}`, isDropped).catch(() => undefined);
   }
 }

@@ -2,7 +2,8 @@
 import { DataType, type MilvusClient, RbacObjects } from "@zilliz/milvus2-sdk-node";
 import { markdown, type Review } from "../../lib/cli/review";
 import { clientGrants } from "../../lib/cluster/objects/privileges";
-import { check } from "../../lib/milvus/client";
+import { check, connectMilvus } from "../../lib/milvus/client";
+import { applyObject, dropObject, type MilvusEndpoint } from "../../lib/objects";
 import { allowedCalls, READ, READ_WRITE } from "../support/application";
 import { freePort } from "../support/free-port";
 import { ObjectsPeer } from "../support/objects-peer";
@@ -86,6 +87,10 @@ afterAll(async () => {
 });
 
 const docs = { collection_name: "docs" };
+const fields = [
+  { name: "id", data_type: DataType.Int64, is_primary_key: true },
+  { name: "v", data_type: DataType.FloatVector, dim: 2 },
+];
 const rules = ({ risks }: Review): string[] => risks.map(({ rule }) => rule);
 const steps = ({ objects }: Review): string[] =>
   objects.flatMap((o) => o.steps.map((step) => `${o.name}: ${step}`));
@@ -218,10 +223,6 @@ test("changes are made in place, and the plan says when searches stop", async ()
 });
 
 test("drift is shown and undone, and what isn't declared is left alone", async () => {
-  const fields = [
-    { name: "id", data_type: DataType.Int64, is_primary_key: true },
-    { name: "v", data_type: DataType.FloatVector, dim: 2 },
-  ];
   check(await root.createCollection({ collection_name: "manual", fields }));
   check(await root.releaseCollection(docs));
   check(await root.dropIndex({ ...docs, field_name: "embedding", index_name: "embedding" }));
@@ -324,6 +325,28 @@ test("removing an unprotected collection shows its current rows, not those of th
   const { plan, review } = await peer.apply();
   expect(plan).toMatch(/search\/tagged is dropped.*It has 2 rows/);
   expect(review.risks).toMatchObject([{ message: "collection search/tagged is destroyed, with 2 rows" }]);
+});
+
+test("a user that is created again has its roles at once, and keeps them", async () => {
+  // Each dropped collection stays in the coordinator's queue, where it delays and reorders updates of the proxy's cache.
+  for (let i = 0; i < 4; i++) {
+    check(await root.createCollection({ collection_name: `dropped${i}`, fields }));
+    check(await root.dropCollection({ collection_name: `dropped${i}` }));
+  }
+  const at: MilvusEndpoint = {
+    version: VERSION,
+    open: (login) => (login ? connectMilvus({ address: milvus.address, ...login }) : milvus.open()),
+  };
+  const to = { name: "again", roles: ["reader"] };
+  for (const round of [1, 2, 3, 4, 5, 6]) {
+    const password = `password ${round}`;
+    await applyObject(at, "user", { to, allow: [], password });
+    expect(await allowed(to.name, "current", password)).toEqual(READ);
+    if (round % 3 === 0) await dropObject(at, "user", { ...to, password });
+  }
+  check(await root.createUser({ username: to.name, password: GIVEN }));
+  expect((await root.describeUser({ username: to.name })).results[0]!.roles).toEqual([]);
+  check(await root.deleteUser({ username: to.name }));
 });
 
 test("destroy drops everything, but no database with an undeclared collection", async () => {
