@@ -283,7 +283,7 @@ describe("the status of one peer", () => {
 
   test("a coordinator of 2.6 lacks none, although the upgrade isn't committed yet", () => {
     const old = familyOf("v2.5.27").roles.find((role) => role.name === "coord")!;
-    const sessions = { "by-dev/meta/session/mixcoord-7": session("198.18.0.11:22125") };
+    const sessions = { "by-dev/meta/session/mixcoord-7": JSON.stringify({ Address: "198.18.0.11:22125" }) };
     expect(lostSessions(old, sessions, "198.18.0.11")).toEqual([]);
     expect(lostSessions(old, sessions, "198.18.0.12")).toHaveLength(3);
   });

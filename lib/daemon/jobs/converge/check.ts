@@ -114,7 +114,7 @@ function excusedServices({ from, to, unfinished, drift = [] }: ChangeParams): Is
   const withoutPulsar = lacksPulsar ? namesOf(rolesIn(to)) : [];
   return (peer, name) =>
     withoutPulsar.includes(name) ||
-    steps.some(({ service }) => service === name) ||
+    steps.some((s) => s.service === name || (s.services?.includes(name) && s.peers.includes(peer))) ||
     drifted.some((touched) => touched.peer === peer && touched.service === name);
 }
 

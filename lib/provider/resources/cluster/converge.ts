@@ -23,7 +23,7 @@ const REFUSAL = "The cluster refuses the change";
 /** For the job to reach its next safe point. */
 const STOP_MS = 20_000;
 const CONTINUE =
-  "The cluster keeps serving. Apply again to continue, or put the old values back and apply to undo the change.";
+  "Check the cluster with milvus-onprem status. Apply again to continue, or put the old values back and apply to undo the change.";
 
 /** Has the leader make the change, and waits for the end. Throws if it fails. Completed steps stay, and the next apply continues from there. */
 export async function converge(
