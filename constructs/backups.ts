@@ -1,6 +1,6 @@
 import type { BackupSettings, S3TargetSettings, TargetSettings } from "../lib/cluster/spec";
 
-/** Where backups are stored, and when the cluster makes them. */
+/** Where backups are stored, and when the cluster creates them. */
 export interface BackupsProps extends BackupSettings {
   /**
    * Where backups are stored. If you change it, existing backups stay where they are.
@@ -17,7 +17,7 @@ export interface BackupsProps extends BackupSettings {
 
 export interface BackupEncryptionProps {
   /**
-   * Identities of [age](https://age-encryption.org), one on each line, as `age-keygen` prints them. The first one encrypts; all of them
+   * Identities of [age](https://age-encryption.org), one per line, as `age-keygen` prints them. The first one encrypts; all of them
    * decrypt. Pass a sensitive `TerraformVariable`, and keep a copy elsewhere: without the identity, the backups can't be read.
    */
   readonly ageIdentity: string;
@@ -28,8 +28,8 @@ export interface RestoreFromProps {
   readonly backup: string;
 
   /**
-   * Restore a backup that is not encrypted, although `backups.encryption` is set: one from before you set it. Otherwise it is refused,
-   * because anybody who can write to the target could have put it there.
+   * Restore a backup that is not encrypted, although `backups.encryption` is set: one from before you set it. Otherwise it is rejected,
+   * because anyone who can write to the target could have put it there.
    * @default false
    */
   readonly allowUnencrypted?: boolean;

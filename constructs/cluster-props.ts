@@ -10,7 +10,7 @@ import type { SshProps } from "./ssh";
 export interface ImportProps {
   /**
    * File with the token of the daemons' API, on the machine that runs Terraform: an absolute path, or one that starts with `~/`.
-   * `milvus-onprem init` printed the token; `milvus-onprem rotate-token --print` on a peer makes a new one and shows it.
+   * `milvus-onprem init` printed the token; `milvus-onprem rotate-token --print` on a peer generates and prints a new one.
    */
   readonly tokenFile: string;
 
@@ -43,7 +43,7 @@ export interface TimeoutProps {
 }
 
 export interface MilvusClusterProps extends ClusterSettings {
-  /** Version of Milvus: see docs/reference/milvus-versions.md. */
+  /** Milvus version: see docs/reference/milvus-versions.md. */
   readonly version: MilvusVersion;
 
   /**
@@ -65,22 +65,22 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly registryAuth?: RegistryAuth;
 
   /**
-   * Settings of Milvus by dotted key, e.g. `{ "dataCoord.segment.maxSize": 2048 }`. Common keys are type-checked, and every key is
+   * Milvus settings by dotted key, e.g. `{ "dataCoord.segment.maxSize": 2048 }`. Common keys are type-checked, and every key is
    * checked against the version: see docs/reference/configuration.md.
    * @default - none
    */
   readonly config?: MilvusConfig;
 
   /**
-   * Settings of Milvus with secret values, such as `{ "credential.openai.apikey": key.stringValue }` for embeddings. Plans show the
+   * Milvus settings with secret values, such as `{ "credential.openai.apikey": key.stringValue }` for embeddings. Plans show the
    * names of these settings, but not their values. Pass sensitive `TerraformVariable`s: a literal would be written to cdk.tf.json.
    * @default - none
    */
   readonly secretConfig?: Readonly<Record<string, string>>;
 
   /**
-   * Where backups are stored, and when the cluster makes them: see docs/guides/backup.md.
-   * @default - backups are made on request, and stored in the cluster's own bucket
+   * Where backups are stored, and when the cluster creates them: see docs/guides/backup.md.
+   * @default - backups are created on request, and stored in the cluster's own bucket
    */
   readonly backups?: BackupsProps;
 
@@ -105,7 +105,7 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly installDocker?: boolean;
 
   /**
-   * Let the daemons reboot their VMs, one after the other, when somebody runs `milvus-onprem reboot`.
+   * Let the daemons reboot their VMs, one at a time, when an operator runs `milvus-onprem reboot`.
    * @default false
    */
   readonly allowReboot?: boolean;
@@ -118,7 +118,7 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly imageArchive?: string;
 
   /**
-   * Refuse to destroy the cluster.
+   * Protect the cluster against deletion.
    * @default true
    */
   readonly deletionProtection?: boolean;
@@ -130,22 +130,22 @@ export interface MilvusClusterProps extends ClusterSettings {
   readonly onDestroy?: OnDestroy;
 
   /**
-   * Change this number to replace the token of the daemons' API.
+   * Change this number to rotate the token of the daemons' API.
    * @default 1
    */
   readonly tokenGeneration?: number;
 
   /**
-   * Change this number to replace the passwords of Milvus' `root` and of MinIO's users. Milvus' roles restart for it, one at a time, and
+   * Change this number to rotate the passwords of Milvus' `root` and of MinIO's users. Milvus' roles restart for it, one at a time, and
    * clients that log in as `root` need the new `rootPassword`: see docs/guides/secrets.md.
    * @default 1
    */
   readonly secretsGeneration?: number;
 
   /**
-   * Take over a cluster that exists already, instead of forming one: see docs/guides/import.md. Remove this property after the deploy that
+   * Import an existing cluster, instead of bootstrapping one: see docs/guides/import.md. Remove this property after the deploy that
    * imports. Every peer needs `ssh.privateKeyFile` or an SSH agent.
-   * @default - a new cluster is formed
+   * @default - a new cluster is bootstrapped
    */
   readonly importFrom?: ImportProps;
 

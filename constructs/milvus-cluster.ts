@@ -63,7 +63,7 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
   public readonly credentials: MilvusCredentials;
   /** @internal */
   public readonly model: ClusterModel;
-  /** What the cluster was made with. */
+  /** The cluster's properties. */
   public readonly props: MilvusClusterProps;
   private readonly resource: MilvusClusterResource;
 
@@ -143,7 +143,7 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
   }
 
   /**
-   * What the command line needs to reach the cluster, as JSON: see docs/reference/cli.md. It contains the token, so an output of it must be
+   * CLI context for the cluster, as JSON: see docs/reference/cli.md. It contains the token, so an output of it must be
    * `sensitive`.
    */
   public get context(): string {
@@ -168,12 +168,12 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
     return monitoringFiles({ name, endpoints, caCertPem, token }, options);
   }
 
-  /** Name of the peer whose daemon led the others when Terraform last looked. */
+  /** Name of the peer whose daemon was the leader at the last refresh. */
   public get leader(): string {
     return this.resource.leader;
   }
 
-  /** Goes up by one with every change of the cluster. */
+  /** Increments with every change of the cluster. */
   public get generation(): number {
     return this.resource.generation;
   }
@@ -183,7 +183,7 @@ export class MilvusCluster extends Construct implements ITerraformDependable {
     return this.credentials.milvusRootPassword;
   }
 
-  /** Certificate of the cluster's own authority, PEM. Clients check Milvus' certificate with it if `clientTls` is on. */
+  /** Certificate of the cluster's own CA, PEM. Clients check Milvus' certificate with it if `clientTls` is on. */
   public get caCertPem(): string {
     return this.credentials.caCertPem;
   }
@@ -270,7 +270,7 @@ export class Peer extends Construct implements ITerraformDependable {
   public readonly address: string;
   /** Login to the VM. */
   public readonly ssh: SshProps;
-  /** Roles of Milvus, as given. */
+  /** Milvus roles, as given. */
   public readonly roles?: readonly RoleName[];
   private readonly resource: MilvusPeerResource;
 
@@ -309,7 +309,7 @@ export class Peer extends Construct implements ITerraformDependable {
     return this.resource.fqn;
   }
 
-  /** SSH host key that the VM showed when it was prepared. */
+  /** SSH host key that the VM presented when it was prepared. */
   public get recordedHostKey(): string {
     return this.resource.recordedHostKey;
   }

@@ -1,7 +1,7 @@
 import { families } from "../lib/cluster/families";
 import { newestOf } from "../lib/cluster/version";
 
-/** A version of Milvus: `MilvusVersion.V2_6` or `MilvusVersion.of("v2.6.27")`. Whether it is supported is checked at synth. */
+/** A Milvus version: `MilvusVersion.V2_6` or `MilvusVersion.of("v2.6.27")`. Whether it is supported is checked at synth. */
 export class MilvusVersion {
   /** Newest patch of 2.3 that this package knows. It gets no more fixes. */
   public static readonly V2_3 = MilvusVersion.newest("2.3");

@@ -12,7 +12,7 @@ export interface MinioHostPoolsProps extends MinioDrivesProps, MinioDeploymentPr
 
   /**
    * Allow these pools to be added to a cluster that could lose a peer until then. From then on the loss of one of these peers stops all
-   * reads and writes, so the plan refuses it otherwise.
+   * reads and writes, so the plan rejects it otherwise.
    * @default false
    */
   readonly acceptSingleHost?: boolean;

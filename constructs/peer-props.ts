@@ -19,7 +19,7 @@ export interface PeerProps {
   readonly name?: string;
 
   /**
-   * Roles of Milvus that the peer runs. `index` exists up to 2.5, `streaming` from 2.6 on. With `["query"]` alone it is a dedicated query
+   * Milvus roles that the peer runs. `index` exists up to 2.5, `streaming` from 2.6 on. With `["query"]` alone it is a dedicated query
    * peer, which still has a load balancer and, if it is among the first five peers, an etcd member.
    * @default - all roles of the version
    */
@@ -32,7 +32,7 @@ export interface PeerProps {
   readonly installDocker?: boolean;
 
   /**
-   * Let the peer's daemon reboot the VM when somebody runs `milvus-onprem reboot`. Needs systemd. Otherwise the command waits until you
+   * Let the peer's daemon reboot the VM when an operator runs `milvus-onprem reboot`. Needs systemd. Otherwise the command waits until you
    * have rebooted the VM.
    * @default - the cluster's `allowReboot`
    */

@@ -11,7 +11,7 @@ export interface PulsarSingletonProps extends PulsarSettings {
   readonly host: Peer;
 
   /**
-   * The old host, if its VM and disk are lost for good. Set it in the same change that removes or replaces that peer. Pulsar then starts
+   * The old host, if its VM and disk are permanently lost. Set it in the same change that removes or replaces that peer. Pulsar then starts
    * empty on `host`, and writes that Milvus had not yet flushed to the object store are lost. Remove it after the deploy: see
    * docs/guides/moving-pulsar.md.
    * @default - none: if `host` changes, Pulsar moves there with all its data
@@ -29,7 +29,7 @@ export interface PulsarSingletonProps extends PulsarSettings {
 export interface PulsarFailoverProps {
   /** Peer on which Pulsar starts. */
   readonly host: Peer;
-  /** Seconds, from 60 to 86400, for which the host must be gone and Pulsar silent. */
+  /** Seconds, from 60 to 86400, for which the host and Pulsar must be unreachable. */
   readonly afterSeconds: number;
 }
 

@@ -17,7 +17,7 @@ const CLI = "bin/milvus-onprem";
  * Inserts vectors and searches them through each peer's load balancer, after the cluster is formed and after every change of it. If this
  * fails, the deploy fails, and the next deploy tries it again.
  *
- * It runs on the first peer that answers, over SSH, so at least one peer needs `ssh.privateKeyFile` without a passphrase, or an SSH agent,
+ * It runs on the first reachable peer, over SSH, so at least one peer needs `ssh.privateKeyFile` without a passphrase, or an SSH agent,
  * and neither a jump host nor `ssh.sudoPassword`.
  */
 export class SmokeTest extends Construct implements ITerraformDependable {

@@ -47,7 +47,7 @@ export interface SshLoginProps {
   readonly password?: string;
 
   /**
-   * Host key that the server must show: an OpenSSH line (`ssh-ed25519 AAAA…`) or a fingerprint (`SHA256:…`).
+   * Host key that the server must present: an OpenSSH line (`ssh-ed25519 AAAA…`) or a fingerprint (`SHA256:…`).
    * @default - the key of the first connection, which is recorded in Terraform's state
    */
   readonly hostKey?: string;
@@ -63,7 +63,7 @@ export interface SshProps extends SshLoginProps {
 
   /**
    * The user's password for `sudo`. It is only sent over standard input. Not as a literal: see `privateKey`.
-   * @default - none: `sudo` must not ask for a password
+   * @default - none: `sudo` must not prompt for a password
    */
   readonly sudoPassword?: string;
 
@@ -74,7 +74,7 @@ export interface SshProps extends SshLoginProps {
   readonly jump?: SshLoginProps;
 
   /**
-   * Seconds to keep trying a VM that doesn't answer: it may still be booting.
+   * Seconds to retry an unreachable VM: it may still be booting.
    * @default 120
    */
   readonly timeoutSeconds?: number;

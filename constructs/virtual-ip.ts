@@ -6,7 +6,7 @@ import { isTagged, VIRTUAL_IP } from "./private/tag";
 
 export interface VirtualIpProps {
   /**
-   * An address that no machine has, with the prefix length of its network, such as `10.0.0.10/24`. Every peer needs a network card in
+   * An unused address, with the prefix length of its network, such as `10.0.0.10/24`. Every peer needs a network interface in
    * that network.
    */
   readonly address: string;

@@ -22,7 +22,7 @@ export function refuseOtherCdk(construct: IConstruct): void {
   const foreign = construct.node.scopes.filter((scope) => cdkOf(scope) === OTHER).pop();
   if (!foreign) return;
   throw new Error(
-    `the program mixes two CDKs: ${foreign.node.path || "the App"} is made with "${OTHER}", but ${construct.node.path} comes from "${IMPORTS[CDK]}", which is for "${CDK}"; import it from "${IMPORTS[OTHER]}"`,
+    `the program mixes two CDKs: ${foreign.node.path || "the App"} is built with "${OTHER}", but ${construct.node.path} comes from "${IMPORTS[CDK]}", which is for "${CDK}"; import it from "${IMPORTS[OTHER]}"`,
   );
 }
 

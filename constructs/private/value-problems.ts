@@ -32,5 +32,5 @@ export function exposesPassword(url: string | undefined): boolean {
 export function secondsProblems(name: string, seconds: number | undefined): string[] {
   if (seconds === undefined || Token.isUnresolved(seconds) || (Number.isInteger(seconds) && seconds > 0))
     return [];
-  return [`${name}: ${seconds} is not a whole number of seconds above 0`];
+  return [`${name}: ${seconds} is not an integer of seconds above 0`];
 }

@@ -281,7 +281,7 @@ function parse<T>(text: string, what: string): T {
   try {
     return (text === "" ? undefined : JSON.parse(text)) as T;
   } catch {
-    throw new Error(`${what}: the answer is not JSON; does something else listen on this port?`);
+    throw new Error(`${what}: the response is not JSON; does something else listen on this port?`);
   }
 }
 
@@ -314,7 +314,7 @@ export async function firstContact(o: FirstContactOptions): Promise<string> {
   const { certPem } = JSON.parse(text) as wire.CaReply;
   if (isPinned(o.token, certPem)) return certPem;
   throw new Error(
-    `${o.peer}: its CA is not the one that the token was made for: this is another cluster, or somebody in between. ` +
+    `${o.peer}: its CA is not the one that the token was issued for: this is another cluster, or a man-in-the-middle attack. ` +
       "Nothing was sent there; check the address and the token",
   );
 }

@@ -121,7 +121,7 @@ class PeerProgress {
       return { summary: `${name} failed to ${step?.title ?? "form the cluster"}`, detail };
     }
     if (this.#silence === undefined || performance.now() - this.#heardAt < SILENCE_MS) return undefined;
-    const detail = `No answer for ${SILENCE_MS / 1000} s: ${this.#silence}. Last heard: ${this.state}. ${this.options.continues}`;
+    const detail = `No response for ${SILENCE_MS / 1000} s: ${this.#silence}. Last status: ${this.state}. ${this.options.continues}`;
     return { summary: `${name} was lost while the cluster was being formed`, detail };
   }
 

@@ -49,7 +49,7 @@ function isFinal(error: unknown): boolean {
 
 /** Events of a stream until it ends. Throws if nothing arrives for a while, not even a comment. */
 export async function* events({ body, close }: OpenAnswer) {
-  const silence = (): void => void body.destroy(new Error(`nothing heard for ${SILENCE_MS / 1000} s`));
+  const silence = (): void => void body.destroy(new Error(`no data received for ${SILENCE_MS / 1000} s`));
   let timer = setTimeout(silence, SILENCE_MS);
   body.on("data", () => {
     clearTimeout(timer);

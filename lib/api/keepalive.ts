@@ -53,7 +53,7 @@ export function followDaemon(answers: () => Promise<boolean>, onLost: (reason: E
     everyMs: EVERY_MS,
     misses: MISSES,
     ask: () => void answers().then((yes) => yes && keepalive.heard()),
-    onLost: () => onLost(new Error(`it has not answered for ${(EVERY_MS * (MISSES + 1)) / 1_000} s`)),
+    onLost: () => onLost(new Error(`it has not responded for ${(EVERY_MS * (MISSES + 1)) / 1_000} s`)),
   });
   return keepalive.stop;
 }

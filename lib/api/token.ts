@@ -28,7 +28,7 @@ export function isPinned(token: string, caPem: string): boolean {
   const pin = TOKEN.exec(token)?.[1];
   if (pin === undefined) {
     throw new Error(
-      `this is not a token: it should look like "mopj1.…" or "${PREFIX}.…" with nothing cut off`,
+      `this is not a token: it should look like "mopj1.…" or "${PREFIX}.…" and not be truncated`,
     );
   }
   return timingSafeEqual(Buffer.from(pin), Buffer.from(caPin(caPem)));

@@ -19,7 +19,7 @@ import { NotEncrypted, type BackupTarget, type Digest } from "./target";
 
 /** Why a backup of milvus-backup can't be copied to another place. */
 export const STAYS =
-  "it was made by the engine milvus-backup, whose files have no checksums to check a copy by. Restore it from where it was written";
+  "it was created by the engine milvus-backup, whose files have no checksums to check a copy by. Restore it from where it was written";
 
 /** Notes on an unfinished backup, with which a later run of the job continues. */
 const JOB = "job.json";

@@ -80,5 +80,5 @@ async function reasonOf(response: http.IncomingMessage): Promise<string> {
     // The status alone is enough.
   }
   const said = ["Code", "Message"].flatMap((tag) => new RegExp(`<${tag}>([^<]+)<`).exec(text)?.[1] ?? []);
-  return said.length > 0 ? said.join(": ") : `it answered ${response.statusCode}`;
+  return said.length > 0 ? said.join(": ") : `it returned ${response.statusCode}`;
 }

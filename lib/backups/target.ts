@@ -73,8 +73,8 @@ export class NotThere extends Error {
 export class NotEncrypted extends Conflict {
   constructor(what: string) {
     super(
-      `${what} is not encrypted, but the cluster's backups are: either it was written before backups.encryption was set, or by somebody ` +
-        "else. If you trust it, allow it with --allow-unencrypted, or with allow_unencrypted in restore_from",
+      `${what} is not encrypted, but the cluster's backups are: either it was written before backups.encryption was set, or by a third party` +
+        ". If you trust it, allow it with --allow-unencrypted, or with allow_unencrypted in restore_from",
     );
     this.name = "NotEncrypted";
   }

@@ -13,7 +13,7 @@ export function warningsOf(data: AnyData): string[] {
 }
 
 const UNCHECKED =
-  "completeness not checked: made before 0.3.0, so it may lack rows if a primary key was ever inserted twice. Make a new backup";
+  "completeness not checked: created before 0.3.0, so it may lack rows if a primary key was ever inserted twice. Create a new backup";
 
 export function unreadableRows(c: CollectionEntry): string[] {
   return (c.unreadableKeys ?? []).map(

@@ -21,13 +21,13 @@ export function wholeNumber(least: number, most: number): (text: string) => numb
   return (text) => {
     const value = Number(text);
     if (/^\d+$/.test(text) && value >= least && value <= most) return value;
-    throw new InvalidArgumentError(`expected a whole number from ${least} to ${most}.`);
+    throw new InvalidArgumentError(`expected an integer from ${least} to ${most}.`);
   };
 }
 
 /** Help of --allow-unencrypted. */
 export const ALLOW_UNENCRYPTED =
-  "use a backup that is not encrypted, although the cluster encrypts its backups: anybody who can write there could have made it";
+  "use a backup that is not encrypted, although the cluster encrypts its backups: anyone who can write there could have created it";
 
 export function names(text: string): string[] {
   const found = text.split(",").map((name) => name.trim());

@@ -105,7 +105,7 @@ function summed(problems: readonly Error[], name: string): Error {
   if (problems.length === 1) return only!;
   return new DaemonUnreachableError(
     name,
-    `no peer answers:\n  ${problems.map((p) => p.message).join("\n  ")}`,
+    `no peer is reachable:\n  ${problems.map((p) => p.message).join("\n  ")}`,
     { cause: only },
   );
 }

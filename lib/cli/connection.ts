@@ -87,7 +87,7 @@ export class NoCluster extends UsageError {}
 
 function noCluster(known: Contexts): NoCluster {
   return new NoCluster(
-    `there is no cluster to ask: this host is not a peer (there is no ${IDENTITY_FILE}), and ${listOf(known)}. ` +
+    `there is no cluster to query: this host is not a peer (there is no ${IDENTITY_FILE}), and ${listOf(known)}. ` +
       "Name one with --context, go through a peer with --ssh user@host, or add one: milvus-onprem context add --help",
   );
 }

@@ -40,7 +40,7 @@ export function outputOption(): Option {
 export function clusterOptions(command: Command): Command {
   command
     .addOption(outputOption())
-    .option("--context <name>", "ask the cluster of this context (or set MILVUS_ONPREM_CONTEXT)")
+    .option("--context <name>", "use the cluster of this context (or set MILVUS_ONPREM_CONTEXT)")
     .option("--ssh <user@host[:port]>", "run on this peer over SSH; repeat for other peers to try", collect);
   return sshOptions(command, "--ssh");
 }

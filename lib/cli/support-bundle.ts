@@ -100,7 +100,9 @@ export class SupportBundle {
       if (endedAt === undefined && signal.aborted) {
         // The log of a running job has no end.
         if (hasLines) return;
-        throw new Error(`no line within ${JOB_LOG_MS / 1_000} s; the job may be queued`, { cause: error });
+        throw new Error(`no log output within ${JOB_LOG_MS / 1_000} s; the job may be queued`, {
+          cause: error,
+        });
       }
       this.jobLogsFail = !(error instanceof DaemonError && error.status === 404);
       throw error;

@@ -15,5 +15,5 @@ export function checkAgeIdentity(text: string): string | undefined {
   const bad = all.findIndex((line) => !IDENTITY.test(line));
   if (all.length > 0 && bad < 0) return checkSecret(text);
   const what = all.length === 0 ? "it has no age identity" : `line ${bad + 1} of it is not an age identity`;
-  return `${what}: age-keygen makes one, AGE-SECRET-KEY-1…`;
+  return `${what}: age-keygen generates one, AGE-SECRET-KEY-1…`;
 }

@@ -75,7 +75,7 @@ function refusal(common: CommonKey): string {
 
 /** "a whole number of seconds from 1 to 60", "a number of MB a second, at least -1 (no limit)". */
 function describeNumber({ type, unit, min, max }: NumberKey): string {
-  const kind = type === "whole" ? "a whole number" : "a number";
+  const kind = type === "whole" ? "an integer" : "a number";
   const least = min === -1 ? "-1 (no limit)" : String(min);
   const bounds = max === undefined ? `, at least ${least}` : ` from ${least} to ${max}`;
   return `${kind}${unit === undefined ? "" : ` of ${unit}`}${bounds}`;

@@ -53,7 +53,7 @@ export function parseImportId(text: string): ImportId {
   for (const { target, given } of others) refuseClusterParameters(target, given);
   if (tokenFile === undefined) {
     throw new ImportIdError(
-      "token_file is missing: name a file with the token that init printed, or that milvus-onprem rotate-token --print has made on a peer",
+      "token_file is missing: name a file with the token that init printed, or that milvus-onprem rotate-token --print has generated on a peer",
     );
   }
   return {
@@ -100,7 +100,7 @@ function parsePair(text: string): [string, string] {
   if (FLAGS.includes(name) && !["true", "false"].includes(value))
     throw new ImportIdError(`${name} must be true or false`);
   if (NUMBERS.includes(name) && !/^[1-9]\d{0,8}$/.test(value))
-    throw new ImportIdError(`${name} must be a whole number of at least 1`);
+    throw new ImportIdError(`${name} must be an integer of at least 1`);
   return [name, value];
 }
 

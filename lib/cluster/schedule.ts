@@ -14,7 +14,7 @@ export function scheduleProblem({ schedule, timeZone }: Schedule): string | unde
     if (cron({ schedule, timeZone }).nextRun(new Date(0)) !== null) return undefined;
     return `"${schedule}" is never due`;
   } catch (error) {
-    return `"${schedule}" is not a valid schedule (${(error as Error).message}): use the five fields of cron, e.g. "30 2 * * *"`;
+    return `"${schedule}" is not a valid schedule (${(error as Error).message}): use the five cron fields, e.g. "30 2 * * *"`;
   }
 }
 

@@ -39,12 +39,12 @@ export function isLoopback(address: string): boolean {
 /** A counter that goes up when secrets are replaced. */
 export function checkGeneration(generation: number): string | undefined {
   if (Number.isInteger(generation) && generation >= 1) return undefined;
-  return `${generation} is not valid here: use a whole number of at least 1`;
+  return `${generation} is not valid here: use an integer of at least 1`;
 }
 
 export function checkPort(port: number): string | undefined {
   if (Number.isInteger(port) && port >= 1 && port <= 65535) return undefined;
-  return `${port} is not a valid port: use a whole number from 1 to 65535`;
+  return `${port} is not a valid port: use an integer from 1 to 65535`;
 }
 
 /** An absolute path of a directory that needs no quoting in a shell. */

@@ -23,13 +23,13 @@ export function checkVersion(version: string): string | undefined {
   const withV = `v${version}`;
   const meant = findFamily(withV) ? withV : RECOMMENDED_VERSION;
   const lines = families.map(({ line }) => line).join(", ");
-  return `"${version}" is not a version of Milvus that this release can run; an example is "${meant}" (supported lines: ${lines})`;
+  return `"${version}" is not a Milvus version that this release can run; an example is "${meant}" (supported release series: ${lines})`;
 }
 
 /** Family of a version. Throws if this release doesn't know it, which compileSpec rules out. */
 export function familyOf(version: string): Family {
   const family = findFamily(version);
-  if (!family) throw new Error(`no family for Milvus version "${version}"`);
+  if (!family) throw new Error(`no release series for Milvus version "${version}"`);
   return family;
 }
 

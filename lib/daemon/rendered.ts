@@ -174,7 +174,7 @@ async function emptyLink(path: string): Promise<void> {
   if (target === undefined) return;
   if (!(await stat(path).catch(() => undefined)))
     throw new Error(
-      `${path} is a link to ${target}, where this daemon can't delete the data: delete it by hand, and then the link`,
+      `${path} is a link to ${target}, where this daemon can't delete the data: delete it manually, and then the link`,
     );
   await Promise.all((await entriesOf(path)).map(removeTree));
 }

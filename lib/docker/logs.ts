@@ -23,7 +23,7 @@ export async function containerLogs(docker: Dockerode, name: string, o: LogOptio
   text.on("drain", () => source.resume());
   finished(source, (error) => {
     if (error && !signal.aborted)
-      text.destroy(new Error(`Docker cut off the log of ${name}`, { cause: error }));
+      text.destroy(new Error(`Docker closed the log stream of ${name}`, { cause: error }));
     else text.end();
   });
   signal.addEventListener("abort", () => source.destroy(), { once: true });

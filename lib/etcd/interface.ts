@@ -117,8 +117,8 @@ export class StoreFull extends Error {
 
   constructor() {
     super(
-      "etcd's database is at its quota (alarm NOSPACE), so it takes no writes, and Milvus stands still. " +
-        "To make room, run: milvus-onprem rescue nospace. To find out what fills it, see docs/reference/store.md",
+      "etcd's database is at its quota (alarm NOSPACE), so it rejects writes, and Milvus stalls. " +
+        "To free space, run: milvus-onprem rescue nospace. To find out what fills it, see docs/reference/store.md",
     );
     this.name = "StoreFull";
   }

@@ -55,7 +55,7 @@ class EtcdWatch implements Watch {
     this.keepalive = new Keepalive({
       ...SIGNS_OF_LIFE,
       ask: () => void stream.write({ progress_request: {} }),
-      onLost: () => this.end(new Error("the member no longer answers")),
+      onLost: () => this.end(new Error("the member no longer responds")),
     });
     stream.on("data", (reply) => this.receive(reply));
     stream.on("error", (error) => this.end(castGrpcError(error)));
@@ -124,7 +124,7 @@ export async function keepAlive(etcd: EtcdClient, lease: string, timeoutMs: numb
     const reply = await new Promise<{ TTL: string }>((resolve, reject) => {
       stream.on("data", resolve);
       stream.on("error", (error) => reject(castGrpcError(error)));
-      stream.on("end", () => reject(new Error("etcd ended the keep-alive without an answer")));
+      stream.on("end", () => reject(new Error("etcd ended the keep-alive without a response")));
       stream.write({ ID: lease });
     });
     return Number(reply.TTL) > 0;

@@ -40,7 +40,7 @@ export async function loadArchive(
     throw new HostError("image", host.target, { what: UNREADABLE, why: messageOf(cause), fix }, { cause });
   });
   const header = `ref=${quote(reference)}\nmarker=${quote(`${CONFIG_DIR}/images/${archive.digest}`)}\n`;
-  const what = `look for image ${reference}`;
+  const what = `check for image ${reference}`;
   const found = await host.check(header + LOADED_BEFORE, { what, deadlineMs: LOOK_MS, kind: "image" });
   const [present = "", runsEtcd] = found.stdout.split("\n");
   if (present !== "") return { how: "present", id: present };
@@ -50,7 +50,7 @@ export async function loadArchive(
       input: archiveStream(archive),
       deadlineMs: LOAD_MS,
       kind: "image",
-      fix: "Check that the archive was made by `milvus-onprem bundle` or `docker save` and holds this reference, and that the host's disk has room",
+      fix: "Check that the archive was created by `milvus-onprem bundle` or `docker save` and holds this reference, and that the host's disk has free space",
     });
     return stdout.trim();
   };
@@ -166,7 +166,7 @@ export async function saveBundle(machine: Machine, file: string, images: readonl
   const { stdout } = await machine.check(script, {
     what: `write ${file}`,
     deadlineMs: SAVE_MS,
-    fix: "Check that its disk, and that of Docker, have room for all images",
+    fix: "Check that its disk, and that of Docker, have free space for all images",
   });
   const [sha256 = "", bytes] = stdout.trim().split(" ");
   return { file, images, bytes: Number(bytes), sha256 };

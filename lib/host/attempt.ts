@@ -156,7 +156,7 @@ function hostKeyError(target: string, denied: HostKey, pin: HostKeyPin): HostErr
 function authenticationError(a: Attempt, cause: unknown): HostError {
   const explanation = {
     what: "cannot log in",
-    why: `the host refused user ${JSON.stringify(a.login.user)}; tried ${a.credentials.map((c) => c.label).join(", ")}`,
+    why: `the host rejected user ${JSON.stringify(a.login.user)}; tried ${a.credentials.map((c) => c.label).join(", ")}`,
     fix: `Check the user name, and that the key is in ~${a.login.user}/.ssh/authorized_keys on the host`,
   };
   return new HostError("authentication", a.target, explanation, { cause });

@@ -81,7 +81,7 @@ empty_place() { # mount|dir PATH
   [ -L "$place" ] || [ ! -d "$place" ] || { empty "$place" && rmdir "$place"; }
 }
 if [ "$delete" = yes ] && [ -d "$data" ] && [ ! -e "$data/${DATA_ROOT_MARKER}" ] && [ -n "$(find "$data/" ! -type d | head -n 1)" ]; then
-  echo "$data is not marked as ours (no ${DATA_ROOT_MARKER} in it): it held other files before; delete it by hand" >&2
+  echo "$data is not marked as ours (no ${DATA_ROOT_MARKER} in it): it held other files before; delete it manually" >&2
   exit 1
 fi
 if command -v docker >/dev/null 2>&1; then

@@ -57,6 +57,6 @@ export class BoundedText {
     const kept = Buffer.concat(this.#chunks);
     const over = Math.max(0, kept.length - this.limit);
     const cut = this.#dropped + over;
-    return (cut > 0 ? `[${cut} bytes cut]\n` : "") + kept.subarray(over).toString("utf8");
+    return (cut > 0 ? `[${cut} bytes truncated]\n` : "") + kept.subarray(over).toString("utf8");
   }
 }

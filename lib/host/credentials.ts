@@ -86,7 +86,7 @@ async function agentCredential(o: LoginOptions): Promise<Credential[]> {
     return [{ label: "SSH agent", method: { type: "agent", username: o.user, agent } }];
   }
   throw new HostError("options", loginName(o), {
-    what: "cannot ask the SSH agent",
+    what: "cannot query the SSH agent",
     why: "$SSH_AUTH_SOCK is not set",
     fix: "Start an agent (eval $(ssh-agent); ssh-add), or give a private key",
   });

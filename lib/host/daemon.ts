@@ -157,7 +157,7 @@ export async function daemonAnswers(o: AnswerOptions): Promise<void> {
       if (performance.now() > deadline) throw await silent(o, error);
     }
     const machine = await o.machine(); // throws if the operation was cancelled or the VM is gone
-    await machine.run("true", { what: "check that the VM still answers" });
+    await machine.run("true", { what: "check that the VM is still reachable" });
     await sleep(POLL_MS);
   }
 }
@@ -167,7 +167,7 @@ async function silent(o: AnswerOptions, last: unknown): Promise<HostError> {
   const state = await daemonState(machine);
   const restarts = state.restarts > 0 ? `, restarted ${state.restarts} times` : "";
   const explanation = {
-    what: `the daemon of ${o.name} does not answer`,
+    what: `the daemon of ${o.name} does not respond`,
     why: `no /health within ${START_MS / 1000} s (${messageOf(last)}); its container is ${state.status}${restarts}. Its log ends with:\n${state.log}`,
     fix: `Fix what the log reports, and ${o.again}`,
   };

@@ -153,6 +153,6 @@ for _ in $(seq 60); do
   answers && exit
   sleep 1
 done
-echo "the engine does not answer within 60 s: $(docker version 2>&1 | tail -n 1)" >&2
+echo "the engine does not respond within 60 s: $(docker version 2>&1 | tail -n 1)" >&2
 exit 1
 `;

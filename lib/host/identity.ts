@@ -67,12 +67,12 @@ export const unrecordedFile: HostFile = { path: UNRECORDED_FILE, content: "formi
 
 /** Whether the VM still knows which peer it is. */
 export function hasIdentity(host: Machine): Promise<boolean> {
-  return hasFiles(host, [IDENTITY_FILE], "look for the peer's identity");
+  return hasFiles(host, [IDENTITY_FILE], "check for the peer's identity");
 }
 
 /** Whether the VM has all certificates and keys. Earlier releases made none for Milvus. */
 export function hasCertificates(host: Machine): Promise<boolean> {
-  return hasFiles(host, CERTIFICATE_FILES, "look for the peer's certificates");
+  return hasFiles(host, CERTIFICATE_FILES, "check for the peer's certificates");
 }
 
 async function hasFiles(host: Machine, paths: readonly string[], what: string): Promise<boolean> {

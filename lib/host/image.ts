@@ -70,7 +70,7 @@ async function buildFromBases(host: Machine, { reference, proxy }: ImageOptions)
 
 /** Undefined if the host doesn't have the image. */
 export async function presentImage(host: Machine, reference: string): Promise<ImageResult | undefined> {
-  const what = `look for image ${reference}`;
+  const what = `check for image ${reference}`;
   const script = `ref=${quote(reference)}\n${INSPECT} || true`;
   const { stdout } = await host.check(script, { what, deadlineMs: LOOK_MS, kind: "image" });
   return stdout.trim() === "" ? undefined : { how: "present", id: stdout.trim() };
@@ -122,7 +122,7 @@ type PullRule = readonly [said: RegExp, why: string | ((reference: string) => st
 const PULL_RULES: readonly PullRule[] = [
   [
     /unauthorized|no basic auth credentials|authentication required|incorrect username or password/i,
-    "the registry refused the credentials",
+    "the registry rejected the credentials",
     "Check username and password of registry_auth",
   ],
   [

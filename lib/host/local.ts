@@ -37,7 +37,7 @@ export class LocalHost extends Machine {
       return await ended(spawn(program, args, { stdio: "pipe" }), o, deadlineMs);
     } catch (error) {
       if (error instanceof DeadlineExceeded) throw this.late(what, deadlineMs, error);
-      const fix = "Run it through the milvus-onprem command that `wrapper` makes";
+      const fix = "Run it through the milvus-onprem command that `wrapper` prints";
       throw this.failed("command", what, messageOf(error), fix, error);
     }
   }

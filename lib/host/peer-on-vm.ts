@@ -137,7 +137,7 @@ export async function lookFor(host: Machine, paths: readonly string[]): Promise<
   const script = `for path in ${paths.map(quote).join(" ")}; do [ ! -e "$path" ] || printf 'path\\t%s\\n' "$path"; done
 timeout 15 docker ps --all --filter ${project} --format 'service\\t{{.Label "com.docker.compose.service"}}' && printf 'docker\\tanswers\\n'
 true`;
-  const { stdout } = await host.check(script, { what: "look for the peer's files and containers" });
+  const { stdout } = await host.check(script, { what: "check for the peer's files and containers" });
   const lines = stdout.split("\n").map((line) => line.split("\t"));
   const all = (kind: string): string[] => lines.filter(([k]) => k === kind).map(([, value = ""]) => value);
   return {
@@ -165,7 +165,7 @@ for name in ${DAEMON_CONTAINER} $keeper; do
   docker inspect --type container "$name" >/dev/null 2>&1 || echo "container $name"
 done`;
   const [{ stdout }, isOutdated] = await Promise.all([
-    host.check(script, { what: "look for missing parts of the peer" }),
+    host.check(script, { what: "check for missing parts of the peer" }),
     hasOtherBuild(host, image, { type: "container", name: DAEMON_CONTAINER }),
   ]);
   const missing = stdout.split("\n").filter((line) => line !== "");

@@ -10,7 +10,7 @@ const UNIT = "/etc/systemd/system/milvus-onprem-reboot";
 export async function ensureReboot(host: Machine, allowed: boolean): Promise<void> {
   await host.check(allowed ? ALLOW : FORBID_REBOOT, {
     what: `${allowed ? "allow" : "forbid"} the daemon to reboot the VM`,
-    fix: "Set allow_reboot = false (allowReboot: false) and reboot the VM by hand, or see journalctl -u systemd there",
+    fix: "Set allow_reboot = false (allowReboot: false) and reboot the VM manually, or see journalctl -u systemd there",
   });
 }
 

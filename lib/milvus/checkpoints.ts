@@ -47,6 +47,6 @@ function varint(from: Buffer, begin: number): { value: number; end: number } {
 
 function malformed(at: number): Error {
   return new Error(
-    `can't read a checkpoint of Milvus in etcd (byte ${at}): Pulsar can't start empty with this version of Milvus`,
+    `can't read a Milvus checkpoint in etcd (byte ${at}): Pulsar can't start empty with this Milvus version`,
   );
 }

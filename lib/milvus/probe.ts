@@ -98,7 +98,7 @@ export class Probe {
     this.last = { id, isWritten: write === undefined };
     if (write === undefined && read === undefined) return { findings: {} };
     const isRefused = [write, read].some((error) => error !== undefined && isRefusal(error));
-    const unclear = isRefused ? "Milvus refuses root's password" : await this.repair(session, collection);
+    const unclear = isRefused ? "Milvus rejects root's password" : await this.repair(session, collection);
     this.failures += 1;
     this.close();
     if (unclear !== undefined) return { unclear };
@@ -172,7 +172,7 @@ async function readRow(s: MilvusSession, { name }: Collection, id: number | unde
 export function reasonOf(error: unknown): string | undefined {
   if (error === undefined) return undefined;
   const isLate = error instanceof DeadlineError || (error as { code?: number }).code === DEADLINE_EXCEEDED;
-  if (isLate) return "no answer in time";
+  if (isLate) return "no response in time";
   const line = withoutStackTraces(messageOf(error)).split("\n")[0]!;
   // Each caller in Milvus adds to the front, so the cause is at the end.
   return line.length <= REASON_LENGTH ? line : `…${line.slice(1 - REASON_LENGTH)}`;

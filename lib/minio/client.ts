@@ -69,7 +69,7 @@ export class MinioClient {
     const headers = this.signed(method, host, path, body);
     const url = `https://${host}${path}`;
     return this.http.send({ method, url, headers, body, timeoutMs }).catch((error: unknown) => {
-      throw new Error(`MinIO on ${via} does not answer: ${messageOf(error)}`, { cause: error });
+      throw new Error(`MinIO on ${via} does not respond: ${messageOf(error)}`, { cause: error });
     });
   }
 
@@ -104,7 +104,7 @@ const isUnknown = ({ body }: HttpAnswer): boolean => isUnknownSigner(problemIn(b
 /** Describes why MinIO refuses a request, without the request's body and query. */
 export function refusal(via: string, { method, path }: MinioRequest, { status, body }: HttpAnswer): Error {
   const what = `MinIO on ${via}: ${method} ${path.split("?")[0]}`;
-  return new Error(`${what} answered ${status}: ${problemIn(body).text}`);
+  return new Error(`${what} returned ${status}: ${problemIn(body).text}`);
 }
 
 /** An error can have status 200: a slow heal request sends its status after 10 s (HealHandler, RELEASE.2025-09-07). */

@@ -160,7 +160,7 @@ export async function verifiedRequest(csrPem: string): Promise<x509.Pkcs10Certif
   if (namedCurve !== CURVE.namedCurve)
     throw new Error("the certificate request is not for an ECDSA P-256 key");
   if (!(await csr.verify().catch(() => false))) {
-    throw new Error("the certificate request is not signed by the key that it asks to certify");
+    throw new Error("the certificate request is not signed by the key that it contains");
   }
   return csr;
 }

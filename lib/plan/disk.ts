@@ -64,5 +64,5 @@ export function diskText({ path, state, fullAt, ...space }: Omit<Disk, "holds">)
   if (state === "full") return `the disk is full: ${path} has ${left} free`;
   const when =
     fullAt === undefined ? "" : `, and is full by ${fullAt.slice(0, 16).replace("T", " ")} UTC at this rate`;
-  return `${state === "ok" ? "" : "the disk fills up: "}${path} has ${left} free${when}`;
+  return `${state === "ok" ? "" : "the disk is filling up: "}${path} has ${left} free${when}`;
 }

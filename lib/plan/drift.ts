@@ -66,7 +66,11 @@ export function vanishedByDrift(to: ClusterSpec, drift: readonly Drift[]): Touch
     const there = to.peers.find((p) => p.name === peer);
     return there && peerServices(to, there)[name] === undefined;
   });
-  return unwanted.map(({ peer, name }) => ({ peer, service: name, why: ["it is not wanted there"] }));
+  return unwanted.map(({ peer, name }) => ({
+    peer,
+    service: name,
+    why: ["it is not in the spec for that peer"],
+  }));
 }
 
 function isUnwanted({ kind, expected }: Drift): boolean {
@@ -90,6 +94,6 @@ export function servicesOf({ peer, kind, name, found }: Drift, to: ClusterSpec):
 }
 
 function whyText({ kind, name, expected, found }: Drift): string {
-  if (kind === "certificate") return "it reads its renewed certificate at its start";
+  if (kind === "certificate") return "it reads its renewed certificate at startup";
   return kind === "file" ? `${name} is not as this release renders it` : `${found} → ${expected}`;
 }

@@ -9,7 +9,7 @@ import type { Ends } from "./turnover";
 
 const LINK = "our ports: ";
 const CLOSED = "internal ports for peers only";
-const OPEN = "open to everybody who can reach the peers";
+const OPEN = "open to anyone who can reach the peers";
 
 /** A rollback has no such step, because it must also work on a host that can't load the rules: the daemons follow its commit. */
 export function firewallStep(ends: Ends): ChangeStep | undefined {
@@ -53,7 +53,7 @@ function access({ security: { firewall, metricsNetworks = [] } }: ClusterSpec): 
 export function openPortsWarnings(spec: ClusterSpec): Problem[] {
   if (!predatesFirewall(spec)) return [];
   const message =
-    "anybody who can reach a peer can read and delete all data through Milvus' internal ports. To close them, set " +
+    "anyone who can reach a peer can read and delete all data through Milvus' internal ports. To close them, set " +
     'security: { internalPorts: "closed" } (HCL: security = { internal_ports = "closed" }; without Terraform: milvus-onprem internal-ports closed); ' +
     '"open" keeps them open without this warning';
   return [{ severity: "warning", path: "security.internalPorts", message, lasting: true }];

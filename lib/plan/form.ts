@@ -82,7 +82,7 @@ function storageSteps(spec: ClusterSpec): FormStep[] {
     once(
       spec,
       "storageAccess",
-      `make bucket ${storage.bucket} and a MinIO user for Milvus that sees no other`,
+      `create bucket ${storage.bucket} and a MinIO user for Milvus restricted to it`,
     ),
   ];
 }

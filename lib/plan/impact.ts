@@ -26,7 +26,10 @@ const RULES: Readonly<Record<Component, Rule>> = {
   etcd: (_, count) =>
     count >= 3
       ? UNNOTICED
-      : both("stop", `${count === 1 ? "its one member" : "the quorum of two members"} is away for seconds`),
+      : both(
+          "stop",
+          `${count === 1 ? "its only member" : "the quorum of two members"} is unavailable for a few seconds`,
+        ),
   minio: (spec) =>
     minioOf(spec) === undefined
       ? UNNOTICED
@@ -34,23 +37,23 @@ const RULES: Readonly<Record<Component, Rule>> = {
           reads: "stall",
           writes: spec.queue.kind === "woodpecker" ? "stop" : "stall",
           detail:
-            "the object store is away for 10 to 20 s: what is in memory is searched, with pauses of seconds; loads and flushes wait",
+            "the object store is unavailable for 10 to 20 s: in-memory data stays searchable, with pauses of seconds; loads and flushes wait",
         },
   pulsar: () => ({
     reads: "stall",
     writes: "stop",
-    detail: "no write is accepted until the broker is back, some 20 to 90 s",
+    detail: "no write is accepted until the broker is back, about 20 to 90 s",
   }),
   coord: (_, count) =>
     count > 1
       ? both(
           "stall",
-          "some seconds when a standby takes over; collections are made, loaded and dropped later",
+          "a few seconds while a standby takes over; creating, loading and dropping collections is delayed",
         )
       : both("stop", "there is no standby"),
   proxy: (_, count) =>
     count > 1
-      ? both("stall", "clients of that peer's proxy connect again, to another one")
+      ? both("stall", "clients of that peer's proxy reconnect to another one")
       : both("stop", "there is no other proxy"),
   query: (_, count) =>
     count > 1
@@ -59,15 +62,15 @@ const RULES: Readonly<Record<Component, Rule>> = {
   data: (_, count) =>
     count > 1
       ? { reads: "none", writes: "stall", detail: "channels move to the other data nodes" }
-      : { reads: "none", writes: "stall", detail: "what is written waits in the log" },
-  index: () => ({ ...UNNOTICED, detail: "indexes are built later" }),
+      : { reads: "none", writes: "stall", detail: "writes are buffered in the log" },
+  index: () => ({ ...UNNOTICED, detail: "index builds are delayed" }),
   streaming: (_, count) =>
     count > 1
       ? both("stall", "channels move to the other streaming nodes")
       : both("stop", "there is no other streaming node"),
-  standalone: () => both("stop", "it is the one process of Milvus"),
+  standalone: () => both("stop", "it is the only Milvus process"),
   nginx: (_, count) =>
-    both(count > 1 ? "stall" : "stop", "clients of that peer's load balancer connect again after a second"),
+    both(count > 1 ? "stall" : "stop", "clients of that peer's load balancer reconnect after a second"),
 };
 
 const RANK: readonly Effect[] = ["none", "stall", "stop"];

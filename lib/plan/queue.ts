@@ -82,8 +82,8 @@ export function movedRefusals(from: ClusterSpec, to: ClusterSpec): Problem[] {
   const what = `cannot move Pulsar from ${before} to ${after}`;
   const { joined, left } = turnover([from.peers], to.peers);
   const reason = left.some(({ name }) => name === before)
-    ? `no other peer has its data, so move it first; if that VM is lost for good with its disk, set ${lostWord(before)} to give up the data`
-    : "make two changes, one after the other";
+    ? `no other peer has its data, so move it first; if that VM is permanently lost with its disk, set ${lostWord(before)} to discard the data`
+    : "make two separate changes";
   return [
     ...(joined.length + left.length > 0
       ? [refusal(PATH, `${what} while peers join or leave`, reason)]
@@ -117,13 +117,13 @@ function begunRefusals(from: ClusterSpec, to: ClusterSpec, after: string): Probl
 function moreThanAway(from: ClusterSpec, to: ClusterSpec, what: string): Problem[] {
   const away = awayPulsarHost({ from, to });
   if (away === undefined || sameSpec(begunElsewhere({ from, to }), to)) return [];
-  const more = `${what} and change more while ${away.name} is away`;
+  const more = `${what} and change more while ${away.name} is down`;
   return [refusal(PATH, more, "start it first, and change the rest after that")];
 }
 
 function otherDirectory({ dataDirs }: ClusterSpec, what: string): Problem[] {
   if (dataDirs.pulsar === undefined) return [];
-  const reason = "dataDirs.pulsar is prepared only on the current host; moving it comes with a later release";
+  const reason = "dataDirs.pulsar is prepared only on the current host; moving it is not supported yet";
   return [refusal(PATH, what, reason)];
 }
 

@@ -13,28 +13,28 @@ const REASONS: readonly (readonly [path: RegExp, reason: string])[] = [
   [/^name$/, "the name is part of etcd's bootstrap"],
   [
     /^mode$/,
-    "standalone and cluster keep their logs in different places; form another cluster, and move the collections",
+    "standalone and cluster keep their logs in different places; create another cluster, and move the collections",
   ],
   [/^peers$/, "MinIO identifies its drives by the order of peers, and the first peers are etcd's members"],
-  [/^storage\.(pools|parity)/, "a MinIO pool keeps its hosts, drives and parity for life"],
-  [/^storage/, "moving stored objects comes with a later release"],
-  [/^queue$/, "data that is only in the old queue would be lost; moving it comes with a later release"],
+  [/^storage\.(pools|parity)/, "a MinIO pool's hosts, drives and parity are immutable"],
+  [/^storage/, "moving stored objects is not supported yet"],
+  [/^queue$/, "data that is only in the old queue would be lost; moving it is not supported yet"],
   [
     /^queue\.external(Pulsar\.(serviceUrl|tenant|namespace)|Kafka\.brokers)$/,
-    "data that is only in the old queue would be lost; moving it comes with a later release",
+    "data that is only in the old queue would be lost; moving it is not supported yet",
   ],
-  [/^queue/, "changing how Milvus connects to its queue comes with a later release"],
-  [/^security/, "changing authentication and TLS comes with a later release"],
-  [/^data(Root$|Dirs)/, "moving the data comes with a later release"],
+  [/^queue/, "changing how Milvus connects to its queue is not supported yet"],
+  [/^security/, "changing authentication and TLS is not supported yet"],
+  [/^data(Root$|Dirs)/, "moving the data is not supported yet"],
   [
     /^ports/,
-    "etcd's members and the daemons find each other by it; form the cluster with the port that you want",
+    "etcd's members and the daemons find each other by it; create the cluster with the port that you want",
   ],
-  [/^/, "it comes with a later release"],
+  [/^/, "it is not supported yet"],
 ];
 
 export function refusal(path: string, what: string, reason = reasonFor(path)): Problem {
-  return { severity: "error", path, message: `${what}: ${reason}; put the old value back` };
+  return { severity: "error", path, message: `${what}: ${reason}; restore the old value` };
 }
 
 function reasonFor(path: string): string {

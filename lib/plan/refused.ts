@@ -174,7 +174,7 @@ function fromPulsar(from: ClusterSpec, to: ClusterSpec, names: readonly string[]
   if (host === undefined || !names.includes(host) || lostPulsarHost({ from, to }) !== undefined) return [];
   const i = to.peers.findIndex(({ name }) => name === host);
   const reason =
-    `no other peer has Pulsar's data; if the VM is lost for good with its disk, name another host in the same change, ` +
+    `no other peer has Pulsar's data; if the VM is permanently lost with its disk, name another host in the same change, ` +
     `and set ${lostWord(host)}`;
   return [refusal(`peers[${i}].address`, `cannot replace the VM of ${host}`, reason)];
 }

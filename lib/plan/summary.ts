@@ -20,7 +20,7 @@ import { count, fewOf, peersText } from "./text";
 /** What the layout survives, one line a layer, for a plan; with `lost`, what it survives besides that, for `status`. */
 export function summary(spec: ClusterSpec, lost = NO_LOSSES): string[] {
   const { etcdLost } = resilience(spec, lost);
-  const away = lost.etcd.length === 0 ? "" : ` more: ${fewOf(lost.etcd)} can't be counted on`;
+  const away = lost.etcd.length === 0 ? "" : ` more: ${fewOf(lost.etcd)} unavailable`;
   return [
     `etcd: ${count(etcdPeers(spec).length, "member")}, survives the loss of ${etcdLost}${away}`,
     ...storageLines(spec, lost),
@@ -80,11 +80,11 @@ function poolLine(f: PoolFacts): string {
 export function queueLine(queue: QueueSpec): string {
   switch (queue.kind) {
     case "pulsarSingleton":
-      return `Pulsar: one, on ${queue.host}; while that peer is away no write is accepted, and reads are eventually consistent only`;
+      return `Pulsar: one, on ${queue.host}; while that peer is down no write is accepted, and reads are eventually consistent only`;
     case "externalPulsar":
-      return `Pulsar: ${queue.serviceUrl}, outside the cluster; writes are accepted while it answers`;
+      return `Pulsar: ${queue.serviceUrl}, outside the cluster; writes are accepted while it is reachable`;
     case "externalKafka":
-      return `Kafka: ${queue.brokers.join(", ")}, outside the cluster; writes are accepted while it answers`;
+      return `Kafka: ${queue.brokers.join(", ")}, outside the cluster; writes are accepted while it is reachable`;
     case "woodpecker":
       return "Woodpecker: Milvus' log is in the object store and its metadata in etcd; it survives what both survive";
     case "rocksmq":
@@ -95,7 +95,7 @@ export function queueLine(queue: QueueSpec): string {
 /** Where each role runs; as many of a role may be lost as leave one. */
 function milvusLine(spec: ClusterSpec): string {
   if (spec.mode === "standalone")
-    return `Milvus: one process on ${spec.peers[0]!.name}; while that peer is away nothing is served`;
+    return `Milvus: one process on ${spec.peers[0]!.name}; while that peer is down nothing is served`;
   const roles = roleNames(familyOf(spec.version)).map((role) => roleText(spec, role));
   return `Milvus: ${roles.join(", ")}; ${replicasText(spec)}`;
 }
@@ -127,7 +127,7 @@ export function showsShares(lines: readonly unknown[]): boolean {
 function replicasText(spec: ClusterSpec): string {
   const byDefault = defaultReplicas(spec);
   if (byDefault !== undefined)
-    return `collections have ${count(byDefault, "replica")} unless clients ask for another number`;
+    return `collections have ${count(byDefault, "replica")} unless clients request another number`;
   const advised = advisedReplicas(mostReplicas(spec), familyOf(spec.version));
   return `load collections with ${count(advised, "replica")}`;
 }
@@ -145,7 +145,7 @@ export function links(spec: ClusterSpec): string[] {
   return [
     `clients to Milvus: ${security.authentication ? "user and password" : "NO password"}, ${CLIENT_TLS[security.clientTls]}`,
     ...(mode === "cluster" ? [`among Milvus' roles: ${security.internalTls ? "TLS" : "no TLS"}`] : []),
-    `Milvus to etcd: mutual TLS, as a user that sees ${prefixes} alone`,
+    `Milvus to etcd: mutual TLS, as a user restricted to ${prefixes}`,
     "etcd members and daemons: mutual TLS",
     storeLink(storage),
     ...queueLink(queue),
@@ -162,7 +162,7 @@ const CLIENT_TLS = {
 
 function storeLink(storage: StorageSpec): string {
   if (storage.kind === "minio")
-    return `Milvus to MinIO: TLS, as a user that sees bucket ${storage.bucket} alone`;
+    return `Milvus to MinIO: TLS, as a user restricted to bucket ${storage.bucket}`;
   const who = storage.auth === "iam" ? "by the VM's role" : "by an access key";
   return `Milvus to ${storage.host}: ${storage.tls ? "TLS" : "NO TLS"}, ${who}`;
 }

@@ -31,7 +31,7 @@ export function vanished(from: ClusterSpec, to: ClusterSpec): Touched[] {
   return pairs(from, to).flatMap(([before, after]) => {
     const wanted = peerServices(to, after);
     const gone = Object.keys(peerServices(from, before)).filter((service) => wanted[service] === undefined);
-    return gone.map((service) => ({ peer: after.name, service, why: ["it is not wanted there any more"] }));
+    return gone.map((service) => ({ peer: after.name, service, why: ["it is no longer needed there"] }));
   });
 }
 

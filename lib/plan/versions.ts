@@ -47,7 +47,7 @@ export function versionRefusal(from: ClusterSpec, to: ClusterSpec): Problem[] {
 }
 
 const BACK =
-  "an older line can't read what a newer one has written. To go back, form a new cluster of the older line, and restore a backup of data " +
+  "an older release series can't read what a newer one has written. To roll back, create a new cluster of the older series, and restore a backup of data " +
   "that was made before the upgrade (docs/concepts/backup-data.md)";
 
 /**

@@ -71,7 +71,7 @@ function warningOf(program: Program, spec: ClusterSpec, vulnerabilities: readonl
     ...(newest === undefined ? [] : [`use ${newest} or newer`]),
     ...(vulnerabilities.some((vulnerability) => vulnerability.matters === "open ports") ? [closing] : []),
   ].join(", and ");
-  const message = `${name} ${version} has known security holes: ${known}. To close them, ${advice}`;
+  const message = `${name} ${version} has known vulnerabilities: ${known}. To fix them, ${advice}`;
   return { severity: "warning", path, message, lasting: true };
 }
 

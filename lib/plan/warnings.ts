@@ -31,9 +31,9 @@ export function warnings(t: Transition, steps: readonly ChangeStep[]): Problem[]
 }
 
 function versionWarnings({ from, to, backFrom }: Transition): Problem[] {
-  const back = `Milvus goes back from ${backFrom} to ${to.version}: Milvus doesn't promise that this works`;
+  const back = `Milvus is downgraded from ${backFrom} to ${to.version}: Milvus doesn't guarantee that this works`;
   const final =
-    `once the first coordinator of ${to.version} leads, there is no way back to ${from.version} but the backup that is made before: ` +
+    `once the first coordinator of ${to.version} is active, a rollback to ${from.version} requires the pre-upgrade backup: ` +
     "what is written after that backup would be lost";
   return [
     ...(backFrom === undefined ? [] : [warning("version", back)]),
@@ -44,7 +44,7 @@ function versionWarnings({ from, to, backFrom }: Transition): Problem[] {
 /** About the port and the address that clients use. */
 function addressWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
   const [oldPort, port] = [from.ports.lb, to.ports.lb];
-  const moved = `clients reach the cluster at port ${port} from then on, and at ${oldPort} no longer; connections that are open stay open`;
+  const moved = `clients reach the cluster at port ${port} from then on, and at ${oldPort} no longer; existing connections stay open`;
   const [oldAddress, address = "the address of a peer"] = [virtualAddress(from), virtualAddress(to)];
   const gone = `no peer has ${oldAddress} from then on: clients must connect to ${address} instead`;
   return [
@@ -57,8 +57,8 @@ function addressWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
 function backupWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
   const [before, after] = [targetText(from), targetText(to)];
   const moved =
-    `backups are made in ${after} from then on. Those in ${before} stay there, and nothing lists or deletes them any more: ` +
-    "export-backup, before the change, and import-backup after it take one along";
+    `backups are created in ${after} from then on. Those in ${before} stay there, and nothing lists or deletes them any more: ` +
+    "to migrate one, run export-backup before the change and import-backup after it";
   // The key is removed together with the setting.
   const isUnreadable = from.backups?.encryption !== undefined && to.backups?.encryption === undefined;
   const unreadable =
@@ -70,7 +70,7 @@ function backupWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
 }
 
 function firewallWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
-  const message = "the firewall is removed: anybody who can reach a peer can then read and delete all data";
+  const message = "the firewall is removed: anyone who can reach a peer can then read and delete all data";
   return hasFirewall(from) && !hasFirewall(to) ? [warning("security.internalPorts", message)] : [];
 }
 
@@ -78,8 +78,8 @@ function firewallWarnings(from: ClusterSpec, to: ClusterSpec): Problem[] {
 function lostPulsarWarnings(from: ClusterSpec, to: ClusterSpec, steps: readonly ChangeStep[]): Problem[] {
   const lost = lostPulsarHost({ from, to });
   const givenUp =
-    `what Pulsar held on ${lost?.name} (${lost?.address}) is given up: inserts, upserts and deletes that were acknowledged and ` +
-    "are not yet flushed to the object store are lost; rows that are flushed stay. Do so only if that VM is off for good";
+    `what Pulsar held on ${lost?.name} (${lost?.address}) is discarded: inserts, upserts and deletes that were acknowledged and ` +
+    "are not yet flushed to the object store are lost; rows that are flushed stay. Do so only if that VM is permanently powered off";
   const empty =
     `Pulsar's data on ${pulsarHost(to)} is gone, and the apply starts Pulsar without it: inserts, upserts and deletes that were acknowledged ` +
     "and are not yet flushed to the object store are lost. If the data is on another disk or in another directory, put it back before the apply";
@@ -98,7 +98,7 @@ function poolWarnings(from: ClusterSpec, to: ClusterSpec, unfinished: ClusterSpe
     all.map(({ peers }) => `the pool of ${peers.join(", ")}`);
   const texts = [
     ...pools(unfinished ? poolsGone(unfinished, to) : []).map(
-      (pool) => `${pool} goes again: what was stored in it since the change began is lost`,
+      (pool) => `${pool} is removed again: what was stored in it since the change began is lost`,
     ),
     ...pools(poolsGone(from, to)).map(
       (pool) =>

@@ -57,7 +57,7 @@ export class PulsarData {
 
   /** Returns the data as a tar archive. Throws NotFound if none is in place. */
   async read(): Promise<Readable> {
-    if (!(await this.isInPlace())) throw new NotFound(`this peer has no data of Pulsar in ${this.path}`);
+    if (!(await this.isInPlace())) throw new NotFound(`this peer has no Pulsar data in ${this.path}`);
     return pack(this.path) as Readable;
   }
 
@@ -88,7 +88,7 @@ export class PulsarData {
   async adopt(): Promise<void> {
     if ((await namesIn(this.arrivedPath)).length === 0) return;
     if (await this.isInPlace())
-      throw new Error(`${this.path} holds other data: look at it, and move it away`);
+      throw new Error(`${this.path} holds other data: inspect it, and move it away`);
     // This also replaces an empty directory.
     await rename(this.arrivedPath, this.path);
     await rm(this.movedPath, { recursive: true, force: true });

@@ -110,7 +110,7 @@ describe("leadership", () => {
       return status === "degraded" && /etcd/.test(reason ?? "");
     });
     const refused = daemons.of(old).jobs.submit({ type: "smoke" });
-    await expect(refused).rejects.toThrow(/quorum|leads/);
+    await expect(refused).rejects.toThrow(/quorum|is (the|no|no longer the) leader/);
     await lab.heal(old);
     await eventually(
       "it is well again",

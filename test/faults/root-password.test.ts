@@ -28,9 +28,9 @@ test("status, an alert and the plan report a changed root password until it is s
     await alerted("PROBE_DOWN_ALERT");
     expect((await statusOf(lab, lab.vm(1))).health).toBe("degraded");
     expect(await onPeer(lab, 1, "milvus-onprem status || :")).toMatch(
-      /^probe +can't run on peer-1: Milvus refuses root's password$/m,
+      /^probe +can't run on peer-1: Milvus rejects root's password$/m,
     );
-    expect((await deployment.plan()).output).toContain("peer-1: Milvus refuses root's password");
+    expect((await deployment.plan()).output).toContain("peer-1: Milvus rejects root's password");
   } finally {
     await reset("changed-by-an-admin", original);
   }

@@ -138,10 +138,10 @@ describe("gathering", () => {
 
   test("a wrong token is refused: one of another cluster before it is sent, any other by the cluster", async () => {
     const stranger = newToken((await createCa("x")).certPem);
-    await refused(2, joinLine.replace(joinToken, stranger), /not the one that the token was made for/);
+    await refused(2, joinLine.replace(joinToken, stranger), /not the one that the token was issued for/);
     const mistyped = token.replace(/^mop1\..{43}/, `mop1.${"A".repeat(43)}`);
-    await refused(2, joinLine.replace(joinToken, mistyped), /refuses this token/);
-    await refused(2, joinLine.replace(/(mopj1\.\d+\.).{22}/, `$1${"A".repeat(22)}`), /refuses this token/);
+    await refused(2, joinLine.replace(joinToken, mistyped), /rejects this token/);
+    await refused(2, joinLine.replace(/(mopj1\.\d+\.).{22}/, `$1${"A".repeat(22)}`), /rejects this token/);
     expect(await files(2)).toBe("0\n0");
   });
 

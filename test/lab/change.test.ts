@@ -95,7 +95,7 @@ describe("a rolling upgrade", () => {
     expect(planned.output).toContain("1 to change, 0 to destroy");
     const at = [
       "pull ",
-      "take a snapshot of etcd",
+      "take an etcd snapshot",
       ...["coord", "indexnode", "querynode", "datanode", "proxy"].map((s) => `restart ${s} on`),
     ];
     const found = at.map((text) => planned.output.indexOf(`+ "${text}`));
@@ -203,11 +203,16 @@ rarely("a replacement of passwords", () => {
 
   test("is planned with its consequences for clients that log in as root, and without a password", async () => {
     planned = (await deployment.plan()).output;
-    const at = ["let Milvus' new user into", "restart minio on", "restart coord on", "restart proxy on"];
-    const found = [...at, "give Milvus' root its new password"].map((text) => planned.indexOf(`+ "${text}`));
+    const at = [
+      "grant Milvus' new MinIO user access to",
+      "restart minio on",
+      "restart coord on",
+      "restart proxy on",
+    ];
+    const found = [...at, "rotate Milvus' root password"].map((text) => planned.indexOf(`+ "${text}`));
     expect(found.every((position) => position > 0)).toBe(true);
     expect([...found].sort((a, b) => a - b)).toEqual(found);
-    expect(planned).toContain("is refused with the old password");
+    expect(planned.replace(/\s+/g, " ")).toContain("with the old password are rejected");
   });
 
   test("is made as planned, under load of a user who isn't root", async () => {

@@ -66,7 +66,7 @@ const EDITS: readonly Edit[] = [
   {
     what: "new passwords",
     edits: property("secretsGeneration: 2"),
-    step: /^give Milvus' root its new password/,
+    step: /^rotate Milvus' root password/,
     restarts: [...MILVUS, "minio"],
   },
   {
@@ -123,13 +123,13 @@ const EDITS: readonly Edit[] = [
       ['const fifth = new Peer(cluster, "peer-5", { ...vm5, roles: [] });\n', ""],
       ['const fourth = new Peer(cluster, "peer-4", vm4);\n', ""],
     ],
-    step: /^take peer-4 out of etcd/,
+    step: /^remove peer-4 from etcd/,
     restarts: [],
   },
   {
     what: "a new VM for a dead one",
     edits: [['"peer-3", vm3', '"peer-3", vm4']],
-    step: /^take peer-3 at [\d.]+ out of etcd/,
+    step: /^remove peer-3 at [\d.]+ from etcd/,
     restarts: ["minio"],
     before: async () => {
       await onPeer(lab, 4, "find /var/lib/milvus-onprem -mindepth 1 -delete");

@@ -75,7 +75,7 @@ test.each([3_600_000, -3_600_000])(
       wall.mockRestore();
     }
     expect(lost()).toBe(false);
-    expect(changes).toEqual([`peer-1 leads in term ${term}`]);
+    expect(changes).toEqual([`peer-1 is the leader in term ${term}`]);
   },
 );
 

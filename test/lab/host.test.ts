@@ -107,7 +107,7 @@ describe("reaching a VM", () => {
     const error = await failure(connect(vm, more));
     expect(error.kind).toBe("authentication");
     expect(error.message).toContain(
-      `root@${vm.address}:22: cannot log in: the host refused user "root"; tried key ssh-ed25519`,
+      `root@${vm.address}:22: cannot log in: the host rejected user "root"; tried key ssh-ed25519`,
     );
   });
 

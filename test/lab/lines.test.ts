@@ -102,7 +102,9 @@ rarely("Milvus", () => {
   test("can't be downgraded to an older line, and an older coordinator doesn't start", async () => {
     await deployment.synth({ cluster: { version: MilvusVersion.V2_6 } });
     const { output } = await deployment.plan();
-    expect(output.replace(/\s+/g, " ")).toContain("an older line can't read what a newer one has written");
+    expect(output.replace(/\s+/g, " ")).toContain(
+      "an older release series can't read what a newer one has written",
+    );
     const roles = "-rootcoord -querycoord -datacoord -indexcoord";
     const old = `docker run --rm --network host --volumes-from milvus-coord --env METRICS_PORT=9999 --env ROOTCOORD_PORT=22199 --env MQ_TYPE=pulsar`;
     const image = `${lab.registry}/milvusdb/milvus:v2.5.27`;

@@ -47,7 +47,7 @@ rarely("Pulsar's host, after it is lost for good,", () => {
     const { code, output } = await deployment.apply();
     expect(code).toBe(1);
     expect(output.replace(/\s*[│|]?\s+/g, " ")).toContain(
-      'if its VM is lost for good: queue.pulsarSingleton.lostHost: "peer-2"',
+      'if its VM is permanently lost: queue.pulsarSingleton.lostHost: "peer-2"',
     );
   });
 

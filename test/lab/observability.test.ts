@@ -213,7 +213,7 @@ test("a VM that loses power shows within 10 s, and its alert reaches Alertmanage
     labels: { node: "peer-3", severity: "critical" },
     annotations: { runbook_url: expect.stringMatching(/\.1[12]:19500\/#\/runbook\/MilvusPeerDown$/) },
   });
-  await sees("If the VM is lost for good");
+  await sees("If the VM is permanently lost");
   await screenshot(page, "lab-degraded");
 });
 

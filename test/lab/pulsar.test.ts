@@ -60,8 +60,8 @@ rarely("another host of Pulsar", () => {
   test("is planned as one step, with the interruption and what happens to the data", async () => {
     await deployment.synth({ pulsarVm: 3 });
     const { output } = await deployment.plan();
-    expect(output).toContain('+ "move Pulsar from peer-2 to peer-3: stop it, copy all that it holds,');
-    expect(output.replace(/\s*[│|]\s*/g, " ")).toMatch(/nothing that was\s+acknowledged is lost/);
+    expect(output).toContain('+ "move Pulsar from peer-2 to peer-3: stop it, copy its data,');
+    expect(output.replace(/\s*[│|]\s*/g, " ")).toMatch(/no\s+acknowledged\s+write\s+is\s+lost/);
   });
 
   test("keeps all data of Pulsar, while clients read and write", async () => {

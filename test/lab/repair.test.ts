@@ -97,7 +97,7 @@ rarely.each<[string, Record<number, string>, string[]]>([
     { 1: `rm -r ${DATA}/minio/drive2`, 3: `${DAEMON}; rm -r ${DATA}/etcd ${DATA}/milvus ${DATA}/daemon` },
     [
       "drive2: nothing instead of data of minio",
-      "give peer-3 a new member of etcd",
+      "give peer-3 a new etcd member",
       `${DATA}/daemon/state.json: nothing`,
     ],
   ],

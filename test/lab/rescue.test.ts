@@ -63,7 +63,7 @@ rarely("an etcd that can't recover automatically", () => {
   }
 
   test("is reported if it is full, keeps running, and Milvus continues when there is space", async () => {
-    await expect(onPeer(lab, 1, "milvus-onprem rescue nospace --yes")).rejects.toThrow(/has room/);
+    await expect(onPeer(lab, 1, "milvus-onprem rescue nospace --yes")).rejects.toThrow(/has free space/);
     const started = await etcdStarted();
     const put = "head -c 1000000 /dev/zero | tr '\\0' x | docker exec -i milvus-etcd etcdctl put /filling";
     await expect(onPeer(lab, 1, `for i in $(seq ${2 * QUOTA_MB}); do ${put} || exit; done`)).rejects.toThrow(

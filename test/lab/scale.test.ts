@@ -67,7 +67,7 @@ describe("a fourth peer", () => {
     expect(output).toMatch(/1 to add, \d to change, 0 to destroy/);
     expect(output).toMatch(/\+ "send peer-4 \([\d.]+\) the cluster's settings and secrets"/);
     expect(output).toContain(
-      '+ "add peer-4 to etcd, with a vote once it has caught up: 3 members, quorum of 2 → 4 members, quorum of 3"',
+      '+ "add peer-4 to etcd as a learner, and promote it once it has caught up: 3 members, quorum of 2 → 4 members, quorum of 3"',
     );
   });
 

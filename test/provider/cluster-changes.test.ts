@@ -36,7 +36,7 @@ describe("a plan for a formed cluster", () => {
     [
       "another pool",
       { storage: '{ pools = [{ peers = ["peer-1", "peer-2"], drives_per_peer = 4 }] }' },
-      /storage.*for life/,
+      /storage.*are immutable/,
     ],
     ["another queue", { queue: '{ external_kafka = { brokers = ["kafka:9092"] } }' }, /queue.*would be lost/],
     [
@@ -57,7 +57,7 @@ describe("a plan for a formed cluster", () => {
     const two = '{ pools = [{ peers = ["peer-1", "peer-2"], drives_per_peer = 4 }] }';
     workspace.configure(fake.hcl({ storage: two }, fake.peers.slice(0, 2)));
     const { output } = await workspace.plan();
-    expect(unboxed(output)).toMatch(/a MinIO pool keeps its hosts, drives and parity for life/);
+    expect(unboxed(output)).toMatch(/a MinIO pool's hosts, drives and parity are immutable/);
   });
 
   test("refuses to remove a query node that replicas of a loaded collection need", async () => {
@@ -116,15 +116,15 @@ describe("a formed cluster", () => {
     const planned = await workspace.plan();
     expect(planned.output).toContain("1 to change, 0 to destroy");
     const shown = [
-      "let Milvus' new user into",
+      "grant Milvus' new MinIO user access to",
       "restart minio on",
       "restart coord on",
-      "give Milvus' root its",
+      "rotate Milvus' root password",
     ];
     const at = shown.map((text) => planned.output.indexOf(`"${text}`));
     expect(at.every((position) => position > 0)).toBe(true);
     expect([...at].sort((a, b) => a - b)).toEqual(at);
-    expect(unboxed(planned.output)).toContain("who is root in Milvus is refused with the old password");
+    expect(unboxed(planned.output)).toContain("root logins to Milvus with the old password are rejected");
     const applied = await workspace.apply({ TF_LOG: "info" });
     expect(applied.output).toContain("1 changed");
     expect(fake.staged).toEqual([
@@ -239,7 +239,7 @@ describe("a formed cluster", () => {
     await Promise.all(fake.peers.map((p) => p.ssh.stop()));
     const { code, output } = await workspace.plan();
     expect(code).toBe(0);
-    expect(unboxed(output)).toContain("Warning: No peer of the cluster could be asked");
+    expect(unboxed(output)).toContain("Warning: No peer of the cluster could be queried");
     expect(output).toContain("No changes");
   });
 
@@ -248,10 +248,10 @@ describe("a formed cluster", () => {
     fake.peers.forEach((p) => (p.state = "unjoined"));
     const { code, output } = await workspace.plan();
     expect(code).toBe(0);
-    expect(unboxed(output)).toContain("Warning: The peers of vectors say that they belong to no cluster");
+    expect(unboxed(output)).toContain("Warning: The peers of vectors report that they belong to no cluster");
     workspace.configure(fake.hcl({ config: '{ "queryNode.cache.warmup" = "sync" }' }));
     const applied = errorsOf(await workspace.apply());
-    expect(applied).toContain("The peers of vectors say that they belong to no cluster");
+    expect(applied).toContain("The peers of vectors report that they belong to no cluster");
     expect(fake.jobs).toEqual([]);
   });
 });

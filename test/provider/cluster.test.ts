@@ -186,6 +186,6 @@ test("the status of a cluster is a data source, even if no peer answers", async 
   await Promise.all(fake.peers.map((p) => p.ssh.stop()));
   const { code, output } = await workspace.apply();
   expect(code).toBe(0);
-  expect(unboxed(output)).toContain("Warning: No peer could be asked");
+  expect(unboxed(output)).toContain("Warning: No peer could be queried");
   expect(output).toContain('all = "unreachable []"');
 });

@@ -52,7 +52,7 @@ test("shows a version that another apply has introduced, with the reason, and an
   expect(output).not.toMatch(/[~+-] (storage|queue|ports|images|config) /);
   expect(unboxed(output)).toContain("Warning: Cluster vectors has changed since this state was written");
   expect(unboxed(output)).toContain(
-    "Generation 2 is in force, and this state knows of 1: image: milvusdb/milvus:v2.3.5 → milvusdb/milvus:v2.3.4.",
+    "Generation 2 is current, and this state knows of 1: image: milvusdb/milvus:v2.3.5 → milvusdb/milvus:v2.3.4.",
   );
   await expectMended(await rollout());
   expect(fake.inForce!.spec.version).toBe("v2.3.5");
@@ -73,7 +73,7 @@ test("shows that an apply would remove a peer that joined by other means", async
   expect(code).toBe(2);
   expect(unboxed(output)).toContain("peer-4 at 198.18.0.14 is a member");
   expect(output).toMatch(/- name += "peer-4"/);
-  expect(output).toMatch(/\+ "take peer-4 out of etcd/);
+  expect(output).toMatch(/\+ "remove peer-4 from etcd/);
   await expectMended(await rollout());
 });
 
@@ -125,7 +125,7 @@ test("keeps the last known drift if no peer answers, and removes nothing", async
   await Promise.all(fake.peers.map((p) => p.ssh.stop()));
   const { code, output } = await workspace.plan();
   expect(code).toBe(2);
-  expect(unboxed(output)).toContain("Warning: No peer of the cluster could be asked");
+  expect(unboxed(output)).toContain("Warning: No peer of the cluster could be queried");
   expect(output).toMatch(/- load_balancing += "spread" -> null/);
   expect(output).toContain("0 to add, 1 to change, 0 to destroy");
 });

@@ -149,14 +149,14 @@ test("imports nothing without the key of the CA, because no certificate could be
   fake.madeElsewhere({ by: "terraform" });
   const id = fake.importId([peer(1)]);
   expect(await refusedWith("milvus_credentials.cluster", id)).toMatch(
-    /does not have the key of vectors-1's authority .*ca_key_file/,
+    /does not have the key of vectors-1's CA .*ca_key_file/,
   );
   writeFileSync(fake.caKeyFile, "no key");
   const wrong = await refusedWith(
     "milvus_credentials.cluster",
     fake.importId([peer(1)], { caKeyFile: fake.caKeyFile }),
   );
-  expect(wrong).toMatch(/ca_key_file is not the key of vectors-1's authority/);
+  expect(wrong).toMatch(/ca_key_file is not the key of vectors-1's CA/);
 });
 
 test("reports what is missing or forbidden in an id, without repeating a secret", async () => {
@@ -170,7 +170,7 @@ test("reports what is missing or forbidden in an id, without repeating a secret"
   expect(told.slice(told.indexOf("Error:"))).not.toContain("sesame-opens");
   writeFileSync(fake.tokenFile, "mop1.another");
   expect(await refusedWith("milvus_credentials.cluster", id)).toMatch(
-    /peer-1 refuses the token of .*rotate-token --print/,
+    /peer-1 rejects the token of .*rotate-token --print/,
   );
 });
 

@@ -49,8 +49,8 @@ const legal: [title: string, more: Record<string, string>, peers: number, expect
     [
       "etcd: 3 members, survives the loss of 1",
       /MinIO: 1 erasure set of 12 drives on peer-1, peer-2, peer-3, parity 4, 67% .* loss of 1 peer for reads, 1 for/,
-      "Pulsar: one, on peer-2; while that peer is away no write is accepted",
-      "Milvus to MinIO: TLS, as a user that sees bucket milvus-bucket alone",
+      "Pulsar: one, on peer-2; while that peer is down no write is accepted",
+      "Milvus to MinIO: TLS, as a user restricted to bucket milvus-bucket",
       "wait for Pulsar on peer-2",
     ],
   ],
@@ -88,7 +88,7 @@ const legal: [title: string, more: Record<string, string>, peers: number, expect
     },
     3,
     [
-      "Kafka: kafka.example:9093, outside the cluster; writes are accepted while it answers",
+      "Kafka: kafka.example:9093, outside the cluster; writes are accepted while it is reachable",
       "Milvus to Kafka: SASL_SSL",
       "reach Kafka at kafka.example:9093 from peer-1",
     ],
@@ -99,7 +99,7 @@ const legal: [title: string, more: Record<string, string>, peers: number, expect
     1,
     [
       "rocksmq: Milvus' log is on the one peer's disk; it is lost with that disk",
-      "Milvus: one process on peer-1; while that peer is away nothing is served",
+      "Milvus: one process on peer-1; while that peer is down nothing is served",
       /Warning: A single peer is a single point of failure/,
     ],
   ],
@@ -118,7 +118,7 @@ const legal: [title: string, more: Record<string, string>, peers: number, expect
     "3.0",
     { version: '"v3.0.5"' },
     3,
-    [/Milvus: coord on every peer, .*; collections have 2 replicas unless clients ask for another number/],
+    [/Milvus: coord on every peer, .*; collections have 2 replicas unless clients request another number/],
   ],
 ];
 

@@ -110,7 +110,7 @@ test.each([
     expect(untouched([1, 2, from])).toEqual(before);
     fake.resume(vm);
     expect(errorsOf(await workspace.apply())).toBe("");
-    expect(fake.jobs.at(-1)!.join("\n")).toContain(`take peer-3 at ${vm.address} out of etcd`);
+    expect(fake.jobs.at(-1)!.join("\n")).toContain(`remove peer-3 at ${vm.address} from etcd`);
     await expectSettled();
   },
 );

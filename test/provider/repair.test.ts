@@ -43,7 +43,7 @@ test.each<[string, string[], string[]]>([
   [
     "etcd's data",
     [`${DATA}/etcd`],
-    ["give peer-2 a new member of etcd, because the data of the old one is gone"],
+    ["give peer-2 a new etcd member, because the data of the old one is gone"],
   ],
   ["a drive of MinIO", [`${DATA}/minio/drive2`], [`/${DATA}/minio/drive2: nothing instead of data of minio`]],
   ["the daemon's state", [`${DATA}/daemon`], [`/${DATA}/daemon/state.json: nothing`]],

@@ -147,7 +147,7 @@ test("with a wrong root password, the error names MinIO and says what to do, wit
       (e: Error) => e,
     );
   expect(error?.message).toMatch(
-    /^MinIO on peer-1: PUT \/vectors answered 403: SignatureDoesNotMatch: .+ \(it runs with other credentials .+\)$/,
+    /^MinIO on peer-1: PUT \/vectors returned 403: SignatureDoesNotMatch: .+ \(it runs with other credentials .+\)$/,
   );
   for (const secret of ["wrong-password", SECRETS.minioRootPassword, SECRETS.minioPassword]) {
     expect(error!.message).not.toContain(secret);

@@ -95,7 +95,7 @@ rare(
     await down("peer-2", "peer-3");
     await expect(reform()).rejects.toThrow(/peer-2,peer-3 would be left out: .*--without peer-2,peer-3$/);
     await expect(reform({ without: ["peer-2"] })).rejects.toThrow(/would be left out: peer-3/);
-    await expect(reform({ without: ["peer-1", "peer-2", "peer-3"] })).rejects.toThrow(/peer-1 answers/);
+    await expect(reform({ without: ["peer-1", "peer-2", "peer-3"] })).rejects.toThrow(/peer-1 is reachable/);
     const { result } = await reform({ without: ["peer-2", "peer-3"] });
     expect(result).toMatchObject({ members: ["peer-1"], without: ["peer-2", "peer-3"] });
     await etcd.write("b", "2", "peer-1");
@@ -111,7 +111,7 @@ rare(
     await etcd.write("d", "4", "peer-3");
     for (const name of ["peer-1", "peer-3"])
       expect(await etcd.read(name)).toEqual({ a: "1", b: "2", c: "3", d: "4" });
-    await expect(reform({ rejoin: true, without })).rejects.toThrow(/all peers that answer are part of etcd/);
+    await expect(reform({ rejoin: true, without })).rejects.toThrow(/all reachable peers are part of etcd/);
   },
 );
 
@@ -222,7 +222,7 @@ rare("a rescue that failed while it was replacing data can be repeated", async (
 test("an etcd that has reached its quota accepts writes again after the rescue", async () => {
   const { rescue } = etcd.of("peer-2").client;
   const free = (o: { force?: boolean } = {}) => finished(rescue.freeSpace({ cluster: CLUSTER, ...o }));
-  await expect(free()).rejects.toThrow(/has room: no member has raised the alarm NOSPACE; --force/);
+  await expect(free()).rejects.toThrow(/has free space: no member has raised the alarm NOSPACE; --force/);
   const megabyte = "x".repeat(1 << 20);
   const fill = async (): Promise<void> => {
     for (let i = 0; i < 64; i++) await etcd.write("same key", megabyte);
@@ -245,6 +245,6 @@ test("an etcd that has reached its quota accepts writes again after the rescue",
   const keys = await etcd.read("peer-3");
   expect([keys.b, keys["same key"]?.length]).toEqual(["2", 1 << 20]);
   expect((await rescue.nospace()).raisedBy).toEqual([]);
-  await expect(free()).rejects.toThrow(/has room/);
+  await expect(free()).rejects.toThrow(/has free space/);
   expect((await free({ force: true })).result.disarmed).toEqual([]);
 });

@@ -134,7 +134,7 @@ test("a peer that can't reach etcd reports that without an address, and recovers
   for (const link of links) link.cut();
   const health = () => ownHealth("member", "done", follower.trouble);
   await eventually("it is degraded", 30_000, async () => health().status === "degraded");
-  expect(health().reason).toMatch(/^etcd has not answered for \d+ s: /);
+  expect(health().reason).toMatch(/^etcd has not responded for \d+ s: /);
   expect(health().reason).not.toMatch(/127\.0\.0\.1|:\d{2,}/);
   await leader.records.commit([{ key: leader.keys.job("1"), value: job("1") }]);
   for (const link of links) link.fix();

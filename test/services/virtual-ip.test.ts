@@ -111,7 +111,7 @@ test.each([
 
 test("refuses an address outside of all networks of a machine", async () => {
   await expect(on("vip-1", "node", "/address", "check", "198.19.0.10/24")).rejects.toThrow(
-    "this VM has no network card in the network of 198.19.0.10/24",
+    "this VM has no network interface in the network of 198.19.0.10/24",
   );
 });
 

@@ -40,7 +40,7 @@ function run({
   const write = async (to: string, term: string): Promise<boolean> =>
     (await store.commit([{ key: to, value: name }], { leader: key, term })) !== undefined;
   const onChange = (sentence: string): void => {
-    const term = / leads in term (\d+)/.exec(sentence)?.[1];
+    const term = / is the leader in term (\d+)/.exec(sentence)?.[1];
     if (term) void write(`${key}-acts`, term).then((done) => done && tell({ acts: term }));
   };
   const election = new Election({

@@ -15,7 +15,10 @@ export const joinRequest = z.strictObject({
   daemonVersion: z.string().min(1).max(64),
   dataRoot: z.string().min(1).max(4096),
   daemonPort: port,
-  clockMs: z.number().int().describe("time on the VM when this was sent, in milliseconds since 1970"),
+  clockMs: z
+    .number()
+    .int()
+    .describe("time on the VM when this was sent, in milliseconds since the Unix epoch"),
   hostname: z.string().min(1).max(253),
   machineId: z.string().max(64).optional(),
   arch: z.string().max(32).optional().describe("as `uname -m` prints it"),

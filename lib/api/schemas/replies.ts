@@ -172,7 +172,7 @@ const drive = z
   .object({
     peer: z.string(),
     path: z.string(),
-    state: z.string().describe("`healing`, or MinIO's own word, e.g. `offline`"),
+    state: z.string().describe("`healing`, or MinIO's own state, e.g. `offline`"),
     healed: z.number().optional().describe("percent, while it heals"),
     pool: z.int(),
     set: z.int().optional(),
@@ -186,13 +186,13 @@ const peer = z
     reachable: z.boolean(),
     state: peerState.optional(),
     daemonVersion: z.string().optional(),
-    certificatesEnd: z.string().optional().describe("when the first of its certificates ends, ISO 8601"),
+    certificatesEnd: z.string().optional().describe("when the first of its certificates expires, ISO 8601"),
     components: z.array(component),
     service: service
       .optional()
       .describe("whether clients can read and write through its load balancer; absent while that is unknown"),
     disks: z.array(disk).optional().describe("disks that hold its data"),
-    drives: z.array(drive).optional().describe("its drives that MinIO can't count on"),
+    drives: z.array(drive).optional().describe("its drives that are unavailable to MinIO"),
     probeError: z
       .string()
       .optional()
@@ -207,7 +207,7 @@ const peer = z
       .optional()
       .describe("firing alerts that it knows of; several peers may report the same one"),
     firewallError: z.string().optional().describe("why its daemon can't load the firewall"),
-    error: z.string().optional().describe("why it could not be asked"),
+    error: z.string().optional().describe("why it could not be queried"),
   })
   .meta({ id: "Peer" });
 
@@ -353,13 +353,13 @@ export const certificateRequests = z
     csrPem: z.string().describe("PKCS #10, for the key of this peer"),
     milvusCsrPem: z.string().describe("the same for the key of its Milvus"),
     caPem: z.string().describe("certificate of the CA that has to sign them"),
-    end: z.string().describe("when the first of the two certificates ends, ISO 8601"),
+    end: z.string().describe("when the first of the two certificates expires, ISO 8601"),
     due: z
       .boolean()
       .describe(
         "less than a third of their lifetime is left, and this peer can't renew them, because it doesn't have the CA's key",
       ),
-    inEtcd: z.boolean().optional().describe("the peer's certificate has the name that etcd asks for"),
+    inEtcd: z.boolean().optional().describe("the peer's certificate has the name that etcd requires"),
     renews: z.boolean().optional().describe("this peer renews its certificates itself"),
   })
   .meta({ id: "CertificateRequests" });

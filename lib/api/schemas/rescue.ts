@@ -1,9 +1,7 @@
 /** The types in ../rescue.ts, and the OpenAPI document, are derived from these. */
 import { z } from "zod";
 
-const silent = z
-  .array(z.object({ peer: z.string(), error: z.string() }))
-  .describe("peers that do not answer");
+const silent = z.array(z.object({ peer: z.string(), error: z.string() })).describe("unreachable peers");
 const bytes = z.int().nonnegative();
 
 export const nospaceReply = z
@@ -28,7 +26,7 @@ export const evidenceReply = z
     etcd: z
       .enum(["serving", "alone", "down", "none"])
       .describe(
-        "`serving`: part of a majority; `alone`: it answers, but has no majority; `down`: no answer; `none`: not a member",
+        "`serving`: part of a majority; `alone`: it responds, but has no majority; `down`: no response; `none`: not a member",
       ),
     clusterId: z.string().optional(),
     revision: z.int().optional().describe("newest revision in its data"),
@@ -55,7 +53,7 @@ export const planReply = z
       })
       .optional(),
     warnings: z.array(z.string()),
-    refusal: z.string().optional().describe("why etcd can't be formed again, if it can't"),
+    refusal: z.string().optional().describe("why etcd can't be rebuilt, if it can't"),
   })
   .meta({ id: "EtcdReformPlan" });
 

@@ -121,7 +121,7 @@ export function knowsRights(version: string): boolean {
 export function versionProblem(from: string, to: string): string | undefined {
   const [of, here] = [lineNumber(from), lineNumber(to)];
   if (here < RESTORES_TO)
-    return `milvus-backup restores into Milvus 2.4 or newer, and this is ${to}: make backups for it with the engine portable`;
+    return `milvus-backup restores into Milvus 2.4 or newer, and this is ${to}: create backups for it with the engine portable`;
   if (of !== Infinity && of > here)
     return `the backup is of Milvus ${from}, and milvus-backup only restores into the same or a newer version: this is ${to}`;
   return undefined;

@@ -85,7 +85,7 @@ export async function collectionsOf(calls: MilvusCalls, database: string): Promi
 
 /** Also finds a collection by its alias. */
 export async function exists(calls: MilvusCalls, c: CollectionName): Promise<boolean> {
-  return (await calls.ask<{ value: boolean }>(`look for ${fullName(c)}`, "HasCollection", where(c))).value;
+  return (await calls.ask<{ value: boolean }>(`check for ${fullName(c)}`, "HasCollection", where(c))).value;
 }
 
 /** Changes if a collection is dropped and created again. */

@@ -38,9 +38,7 @@ export async function storeAt(
   const [, bucket, folder] = /^s3:\/\/([^/?#@]+)\/([^?#@]+?)\/*$/.exec(place) ?? [];
   // The message doesn't quote it, because somebody may have written keys into it.
   if (bucket === undefined || folder === undefined)
-    throw new UsageError(
-      "a place in a store is s3://bucket/folder, and its keys are in a file (--s3-key-file)",
-    );
+    throw new UsageError("an S3 location is s3://bucket/folder, and its keys are in a file (--s3-key-file)");
   const endpoint = o.s3Endpoint === undefined ? undefined : parseEndpoint(o.s3Endpoint);
   if (!endpoint) throw new UsageError("s3://…: give the store as --s3-endpoint https://host[:port]");
   if (o.s3KeyFile === undefined) throw new UsageError("s3://…: a store needs keys: give --s3-key-file");
@@ -59,7 +57,7 @@ export async function storeAt(
 
 function refuseStray({ s3Endpoint, s3Region, s3KeyFile, s3CaFile }: StoreOptions): undefined {
   if ([s3Endpoint, s3Region, s3KeyFile, s3CaFile].some((value) => value !== undefined))
-    throw new UsageError("--s3-… needs a place that is s3://bucket/folder");
+    throw new UsageError("--s3-… needs a location of the form s3://bucket/folder");
 }
 
 /** Reads the keys of a store from the text of a file. Throws UsageError, whose message has no keys. */

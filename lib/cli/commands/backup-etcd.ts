@@ -8,7 +8,7 @@ import { facts } from "../table";
 export function addBackupEtcd(program: Command): void {
   const command = program
     .command("backup-etcd")
-    .description("take a snapshot of etcd, check it, and keep it on several peers")
+    .description("take an etcd snapshot, verify it, and keep it on several peers")
     .option("--keep <n>", "snapshots that each peer keeps", wholeNumber(1, 1000))
     .option("--peers <n>", "how many peers keep it", wholeNumber(1, 1000));
   jobCommand<{ keep?: number; peers?: number }>(command, {

@@ -24,7 +24,7 @@ function addList(backups: Command): void {
 }
 
 function addShow(backups: Command): void {
-  const command = named(backups.command("show").description("show what a backup has, and when it was made"));
+  const command = named(backups.command("show").description("show a backup's contents and creation time"));
   clusterCommand(command, async ({ cluster, o }, name = "") => {
     print(o.output, await cluster.ask((client) => client.backups.get(name)), showText);
     return EXIT.ok;
@@ -44,7 +44,7 @@ function addVerify(backups: Command): void {
 function addDrill(backups: Command): void {
   const command = backups
     .command("drill")
-    .description("restore a backup into a scratch database, compare what came back, and drop it again")
+    .description("restore a backup into a scratch database, compare the restored data, and drop the database")
     .argument("[name]", "name of the backup; by default the newest")
     .option("--allow-unencrypted", ALLOW_UNENCRYPTED);
   jobCommand<{ allowUnencrypted?: boolean }>(command, {
@@ -54,8 +54,8 @@ function addDrill(backups: Command): void {
 }
 
 function addDelete(backups: Command): void {
-  const command = named(backups.command("delete").description("delete a backup for good"));
-  command.option("--force", "don't ask for its name first");
+  const command = named(backups.command("delete").description("delete a backup permanently"));
+  command.option("--force", "skip the confirmation prompt");
   jobCommand<{ force?: boolean }>(command, {
     request: (_, name) => ({ type: "delete-backup", params: { name } }),
     confirm: async ({ o: { force } }, name = "") => {

@@ -25,7 +25,7 @@ interface BundleOptions {
 export function addBundle(program: Command): void {
   program
     .command("bundle")
-    .description("write all images of a cluster into one archive, for a site without the internet")
+    .description("write all images of a cluster into one archive, for an air-gapped site")
     .argument("<file>", "archive to write, e.g. milvus.tar.gz; its checksum goes to FILE.sha256")
     .option("--milvus-version <version>", "version that the cluster will run", RECOMMENDED_VERSION)
     .option("--from <version>", "version that it runs now: adds the images of every step of the upgrade")
@@ -76,6 +76,6 @@ function specOf(o: Omit<BundleOptions, "output">, daemonImage: string): ClusterS
 function bundleText({ file, bytes: size, sha256 }: Bundle): string {
   return (
     `${file}: ${bytes(size)}, SHA-256 ${sha256}\n` +
-    "Terraform sends it to each VM: imageArchive of the cluster. By hand: milvus-onprem install --archive"
+    "Terraform sends it to each VM: imageArchive of the cluster. Manually: milvus-onprem install --archive"
   );
 }

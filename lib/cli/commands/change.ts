@@ -14,7 +14,7 @@ export function addChange(program: Command): void {
   changeCommand<{ image?: string }>(
     program
       .command("upgrade")
-      .description("upgrade Milvus to another patch release, one role after the other")
+      .description("upgrade Milvus to another patch release, one role at a time")
       .argument("<version>", "such as v2.3.5")
       .option("--image <reference>", "image of that version, if the cluster uses your own image"),
     {
@@ -26,7 +26,7 @@ export function addChange(program: Command): void {
   changeCommand(
     program
       .command("remove-node")
-      .description("take a peer out of the cluster, once its roles have handed over")
+      .description("drain a peer and remove it from the cluster")
       .argument("<peer>", "its name"),
     {
       to: ({ spec }, name, { cluster }) => {
@@ -58,7 +58,11 @@ export function addChange(program: Command): void {
       .command("internal-ports")
       .description("close the internal ports to all but the peers, or open them")
       .addArgument(new Argument("<state>", "open removes the firewall").choices(["closed", "open"]))
-      .option("--metrics-network <cidr>", "network that may scrape Milvus' metrics ports; repeat", collect),
+      .option(
+        "--metrics-network <cidr>",
+        "network that may scrape Milvus' metrics ports; repeatable",
+        collect,
+      ),
     {
       to: ({ spec }, state, { o }) => withInternalPorts(spec, state as "closed" | "open", o.metricsNetwork),
       asks: true,
@@ -76,7 +80,7 @@ function refuseNeeded(spec: ClusterSpec, name: string): void {
     throw new Error(`${name} runs Pulsar: move that first (milvus-onprem migrate-pulsar PEER)`);
   if ((poolWith(spec, name)?.peers.length ?? 0) > 1)
     throw new Error(
-      `${name} holds drives of a MinIO pool, which keeps its hosts for life: let another VM take its place instead ` +
+      `${name} holds drives of a MinIO pool, whose hosts are immutable: replace it with another VM instead ` +
         `(there: milvus-onprem join HOST:PORT --replace ${name})`,
     );
 }
@@ -87,10 +91,6 @@ export function addUnfinished(program: Command): void {
       to: (inForce) => ({ spec: to(inForce), problems: [] }),
       nothing: "there is no unfinished change, so there is nothing to do",
     });
-  add(
-    "resume",
-    "continue an unfinished change of the cluster",
-    ({ spec, unfinished }) => unfinished?.spec ?? spec,
-  );
-  add("rollback", "undo an unfinished change of the cluster", ({ spec }) => spec);
+  add("resume", "resume an unfinished cluster change", ({ spec, unfinished }) => unfinished?.spec ?? spec);
+  add("rollback", "roll back an unfinished cluster change", ({ spec }) => spec);
 }

@@ -10,7 +10,7 @@ const SHELLS: Readonly<Record<string, (script: Script) => string>> = { bash, zsh
 export function addCompletion(program: Command): void {
   program
     .command("completion")
-    .description("print a script that makes your shell complete commands and options")
+    .description("print a shell completion script")
     .addArgument(new Argument("<shell>").choices(Object.keys(SHELLS)))
     .addOption(outputOption())
     .action((shell: string, { output }: { output: OutputFormat }) => {

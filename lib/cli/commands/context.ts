@@ -102,7 +102,7 @@ function addList(context: Command): void {
 function addUse(context: Command): void {
   context
     .command("use")
-    .description("make a context the current one")
+    .description("set the current context")
     .argument("<name>")
     .addOption(outputOption())
     .action(async (name: string, { output }: { output: OutputFormat }) => {
@@ -130,7 +130,7 @@ function addShow(context: Command): void {
 function addRemove(context: Command): void {
   context
     .command("remove")
-    .description("forget a context and its token")
+    .description("remove a context and its token")
     .argument("<name>")
     .addOption(outputOption())
     .action(async (name: string, { output }: { output: OutputFormat }) => {

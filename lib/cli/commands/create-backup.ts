@@ -18,19 +18,15 @@ interface CreateOptions {
 export function addCreateBackup(program: Command): void {
   const command = program
     .command("create-backup")
-    .description("back up Milvus' data, with a snapshot of etcd and the cluster's spec")
+    .description("back up Milvus' data, with an etcd snapshot and the cluster's spec")
     .argument("[name]", "name of the backup; default: the time and the id of the job")
     .option("--name <name>", "the same as the argument")
-    .option(
-      "--collections <names>",
-      "only these: collection or database/collection, separated by commas",
-      names,
-    )
-    .option("--databases <names>", "only these, separated by commas", names)
+    .option("--collections <names>", "only these: collection or database/collection, comma-separated", names)
+    .option("--databases <names>", "only these, comma-separated", names)
     .addOption(
       new Option(
         "--engine <engine>",
-        "engine that makes the backup; default: the one of backups.engine",
+        "engine that creates the backup; default: the one of backups.engine",
       ).choices(BACKUP_ENGINES),
     )
     .addOption(

@@ -34,10 +34,10 @@ export function addElsewhere(program: Command): void {
 
 function addRestoreExport(program: Command): void {
   withLogin(program.command("restore-export"))
-    .description("put an exported backup into another Milvus, or into Milvus Lite on a laptop")
+    .description("restore an exported backup into another Milvus, or into Milvus Lite on a laptop")
     .argument("<directory>", "directory that export-backup or export-milvus has written")
     .requiredOption("--into <host:port>", ADDRESS, endpoint)
-    .option("--collections <names>", "only these, separated by commas", names)
+    .option("--collections <names>", "only these, comma-separated", names)
     .option("--rename <from=to>", "restore one under another name; may be repeated", rename, {})
     .option(
       "--drop-existing",
@@ -50,7 +50,7 @@ function addRestoreExport(program: Command): void {
         .conflicts("dropExisting"),
     )
     .option("--no-load", "don't load any collection")
-    .option("--dry-run", "only show what a restore would do, and what doesn't fit", false)
+    .option("--dry-run", "only show what a restore would do, and any conflicts", false)
     .addOption(outputOption())
     .action(async (directory: string, { into: address, output, ...o }: RestoreExport) => {
       const { restoreExport } = await import("../backups/elsewhere.js");
@@ -68,7 +68,7 @@ function addExportMilvus(program: Command): void {
     .argument("<host:port>", ADDRESS, endpoint)
     .requiredOption("--to <directory>", "directory in which a folder for it is created")
     .requiredOption("--name <name>", "name of the directory and of the backup")
-    .option("--collections <names>", "only these, separated by commas", names)
+    .option("--collections <names>", "only these, comma-separated", names)
     .addOption(outputOption())
     .action(async (address: string, o: Common & { to: string; name: string }) => {
       const { exportMilvus } = await import("../backups/elsewhere.js");
@@ -83,7 +83,7 @@ function addCompareExport(program: Command): void {
     .description("compare every row of an exported backup with a running Milvus")
     .argument("<directory>", "directory that export-backup or export-milvus has written")
     .requiredOption("--with <host:port>", ADDRESS, endpoint)
-    .option("--collections <names>", "only these, separated by commas", names)
+    .option("--collections <names>", "only these, comma-separated", names)
     .addOption(outputOption())
     .action(async (directory: string, o: Common & { with: string }) => {
       const { compareExport } = await import("../backups/elsewhere.js");

@@ -16,7 +16,7 @@ import { print } from "../output";
 export function addExportBackup(program: Command): void {
   const command = program
     .command("export-backup")
-    .description("copy a backup to a directory or an S3 bucket; repeat it to continue")
+    .description("copy a backup to a directory or an S3 bucket; rerun it to resume")
     .argument("<name>", "name of the backup")
     .requiredOption(
       "--to <place>",

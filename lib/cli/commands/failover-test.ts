@@ -28,7 +28,7 @@ export function addFailoverTest(program: Command): void {
     .command("failover-test")
     .description("kill the active coordinator and isolate each peer under load, and measure the downtime")
     .option("--duration <time>", "how long each peer is isolated", parseDuration, ISOLATION_SECONDS.default)
-    .option("--yes", "do not ask for the cluster's name first")
+    .option("--yes", "skip the confirmation prompt")
     .addOption(new Option("--json", "the same as --output json").implies({ output: "json" }));
   jobCommand<Options>(command, {
     request: (o) => ({ type: "failover-test", params: { seconds: o.duration } }),

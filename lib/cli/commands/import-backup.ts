@@ -13,7 +13,7 @@ import { print } from "../output";
 export function addImportBackup(program: Command): void {
   const command = program
     .command("import-backup")
-    .description("copy an exported backup into this or another cluster; repeat it to continue")
+    .description("copy an exported backup into this or another cluster; rerun it to resume")
     .argument("<place>", "the backup's own directory, or s3://bucket/folder/name")
     .option("--name <name>", "default: its own name");
   clusterCommand<{ name?: string } & StoreOptions>(
@@ -58,7 +58,7 @@ export async function importBackup(cluster: Cluster, from: Source, as?: string):
     const written = await cluster.ask((client) =>
       client.backups.put(name, path, { stream: from.open(path), bytes }),
     );
-    if (written.sha256 !== sha256) throw new Error(`${path} was damaged on its way: run the import again`);
+    if (written.sha256 !== sha256) throw new Error(`${path} was corrupted in transit: run the import again`);
   });
   const text = Buffer.from(JSON.stringify(manifest));
   await cluster.ask((client) =>

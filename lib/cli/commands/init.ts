@@ -79,8 +79,8 @@ export function addInit(program: Command): void {
     .option("--registry-password-file <file>", "file with that user's password")
     .addOption(imageOption())
     .option("--daemon-port <port>", "port of the daemons", wholeNumber(1, 65_535))
-    .option("--port <name=port>", "another port that differs from its default; repeat", collect)
-    .option("--config <key=value>", "a setting of Milvus; repeat", collect)
+    .option("--port <name=port>", "another port that differs from its default; repeatable", collect)
+    .option("--config <key=value>", "a Milvus setting; repeatable", collect)
     .option("--config-file <file>", "file with such settings, one per line; for keys of other services")
     .option(
       "--pulsar-host <peer>",
@@ -96,7 +96,7 @@ export function addInit(program: Command): void {
         "open: load no firewall; default: closed to all but the peers",
       ).choices(["closed", "open"]),
     )
-    .option("--metrics-network <cidr>", "network that may scrape Milvus' metrics ports; repeat", collect)
+    .option("--metrics-network <cidr>", "network that may scrape Milvus' metrics ports; repeatable", collect)
     .option("--alert-webhook-file <file>", "file with the URL where alerts are posted")
     .addOption(
       new Option("--alert-format <format>", "format that the webhook expects").choices([...ALERT_FORMATS]),

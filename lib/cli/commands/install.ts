@@ -31,11 +31,11 @@ interface Installed {
 export function addInstall(program: Command): void {
   const command = program
     .command("install")
-    .description("put the milvus-onprem command on VMs, over SSH; then init and join work there")
+    .description("install the milvus-onprem command on VMs, over SSH; then init and join work there")
     .argument("<user@host...>", "VMs, each user@host or user@host:port");
   sshOptions(command, "VM")
     .option("--install-docker", "install Docker if a VM has none", false)
-    .option("--archive <file>", "archive made by `milvus-onprem bundle`, for VMs without internet access")
+    .option("--archive <file>", "archive created by `milvus-onprem bundle`, for air-gapped VMs")
     .option("--image <reference>", "image of the daemon, if you have it in your own registry", DAEMON_IMAGE)
     .addOption(outputOption())
     .action(async (vms: string[], o: InstallOptions) => {

@@ -54,7 +54,7 @@ function addShow(jobs: Command): void {
 function addCancel(jobs: Command): void {
   const command = jobs
     .command("cancel")
-    .description("ask a job to stop at its next safe point")
+    .description("cancel a job at its next safe point")
     .argument("<id>", "id of the job");
   clusterCommand(command, async ({ cluster, o }, id = "") => {
     const job = await retryTransient(() => cluster.ask((client) => client.jobs.cancel(id)));
@@ -64,7 +64,7 @@ function addCancel(jobs: Command): void {
 }
 
 function addTypes(jobs: Command): void {
-  const command = jobs.command("types").description("list the types of jobs");
+  const command = jobs.command("types").description("list job types");
   clusterCommand(command, async ({ cluster, o }) => {
     print(o.output, await cluster.ask((client) => client.jobs.types()), typesText);
     return EXIT.ok;

@@ -13,7 +13,9 @@ import { print } from "../output";
 export function addJoinToken(program: Command): void {
   const command = program
     .command("join-token")
-    .description("make a token for joining a cluster that `init` started, and print the command for the VMs")
+    .description(
+      "create a token for joining a cluster that `init` started, and print the command for the VMs",
+    )
     .option("--valid <time>", "how long it is valid, at most 24h", lifetime, JOIN_TOKEN_LIFE.default);
   clusterCommand<{ valid: number }>(command, async ({ cluster, o }) => {
     const made = await newToken(cluster, o.valid);

@@ -44,14 +44,14 @@ interface JoinOptions extends NameOptions, WaitOptions, PlaceOptions {
 export function addJoin(program: Command): void {
   const command = program
     .command("join")
-    .description("make this VM a peer of a cluster that `init` started on another VM")
+    .description("join this VM to a cluster that `init` started on another VM")
     .argument(
       "<host:port>",
       "daemon of the first peer, as printed by init; once the cluster is formed, of any peer",
     )
     .argument(
       "[token]",
-      "a token of `milvus-onprem join-token`; - reads it from standard input, out of sight of other users of this VM; default: ask for it",
+      "a token of `milvus-onprem join-token`; - reads it from standard input, hidden from other users of this VM; default: prompt for it",
     )
     .option("--token-file <file>", "file that holds the token, - for standard input")
     .option("--name <name>", "name of this peer; default: the host name")
@@ -63,7 +63,7 @@ export function addJoin(program: Command): void {
     .addOption(
       new Option(
         "--replace <peer>",
-        "replace this peer of a formed cluster, whose VM is lost for good",
+        "replace this peer of a formed cluster, whose VM is permanently lost",
       ).conflicts("name"),
     )
     .addOption(
@@ -222,5 +222,5 @@ export function joinText({ cluster, peer, expected, joined }: JoinResult): strin
   const head = `${peer.name} at ${peer.address} has joined ${cluster}: ${joined} of ${expected} peers`;
   return missing > 0
     ? `${head}\nrun the same command on ${missing} more VM${missing === 1 ? "" : "s"}; the cluster then forms automatically`
-    : `${head}\nthe cluster is forming now; milvus-onprem status shows how far it is`;
+    : `${head}\nthe cluster is forming now; milvus-onprem status shows the progress`;
 }

@@ -19,8 +19,8 @@ export function addLogs(program: Command): void {
     .command("logs")
     .description("show the log of a component on one peer")
     .argument("[component]", "as `milvus-onprem ps` lists it, or daemon", "daemon")
-    .option("--peer <name>", "peer that it runs on; default: the one that answers")
-    .option("-f, --follow", "keep showing new lines until Ctrl-C")
+    .option("--peer <name>", "peer that it runs on; default: the one that responds")
+    .option("-f, --follow", "follow the log until Ctrl-C")
     .option("--tail <n>", "how many of the last lines to show first", wholeNumber(0, 10_000), TAIL);
   clusterCommand<LogsOptions>(command, async ({ cluster, o }, component = "daemon") => {
     const { peer, follow, tail, output } = o;
@@ -30,7 +30,9 @@ export function addLogs(program: Command): void {
         printLine(output, { component, peer: peer ?? null, line }, (l) => l.line);
     } catch (error) {
       const next = "Docker or the daemon may have restarted; run the command again";
-      throw new Error(`the log of ${component} was cut off (${messageOf(error)}). ${next}`, { cause: error });
+      throw new Error(`the log of ${component} was interrupted (${messageOf(error)}). ${next}`, {
+        cause: error,
+      });
     }
     return EXIT.ok;
   });

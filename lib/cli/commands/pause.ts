@@ -11,7 +11,7 @@ const DEADLINE_MS = 30_000;
 export function addPause(program: Command): void {
   const pause = program
     .command("pause")
-    .description("switch off automatic restarts and failovers, for maintenance")
+    .description("pause automatic restarts and failovers, for maintenance")
     .option("--reason <text>", "shown by status, and in plans");
   clusterCommand<{ reason?: string }>(pause, async ({ cluster, o }) => {
     const paused = await retryTransient(() => cluster.ask((client) => client.pause(o.reason)), DEADLINE_MS);
@@ -20,7 +20,7 @@ export function addPause(program: Command): void {
     print(o.output, { paused }, () => `${pauseText(paused)}\n${advice}`);
     return EXIT.ok;
   });
-  const unpause = program.command("unpause").description("switch automatic restarts and failovers on again");
+  const unpause = program.command("unpause").description("resume automatic restarts and failovers");
   clusterCommand(unpause, async ({ cluster, o }) => {
     await retryTransient(() => cluster.ask((client) => client.unpause()), DEADLINE_MS);
     print(o.output, { paused: null }, () => "automatic actions are on");

@@ -32,13 +32,13 @@ export function addPreflight(program: Command): void {
     .option("--data-root <directory>", "directory that will hold all data", DEFAULT_DATA_ROOT)
     .option("--advertise-address <address>", "address at which the other peers reach this VM")
     .option("--daemon-port <port>", "port of the daemon", wholeNumber(1, 65_535))
-    .option("--port <name=port>", "another port that differs from its default; repeat", collect)
+    .option("--port <name=port>", "another port that differs from its default; repeatable", collect)
     .option(
       "--reach <host:port>",
-      "what this VM must be able to reach, e.g. the daemon of another; repeat",
+      "what this VM must be able to reach, e.g. the daemon of another; repeatable",
       collect,
     )
-    .option("--mount-point <directory>", "mount point of a drive; repeat", collect)
+    .option("--mount-point <directory>", "mount point of a drive; repeatable", collect)
     .addOption(outputOption())
     .action(async (o: PreflightOptions) => {
       process.exitCode = await preflight(o);

@@ -10,7 +10,7 @@ export function addReadToken(program: Command): void {
     .description("print a read-only token for the API and the console")
     .option(
       "--valid <time>",
-      "how long it is valid, e.g. 720h; default: until the cluster's token is replaced",
+      "how long it is valid, e.g. 720h; default: until the cluster's token is rotated",
       seconds,
     );
   clusterCommand<{ valid?: number }>(command, async ({ cluster, o }) => {

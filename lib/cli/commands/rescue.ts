@@ -22,26 +22,26 @@ export function addRescue(program: Command): void {
     .command("nospace")
     .description("free space in an etcd that accepts no writes: compact, defragment, and clear the alarm")
     .option("--force", "run it even if there is no alarm")
-    .option("--yes", "do not ask for the cluster's name first");
+    .option("--yes", "skip the confirmation prompt");
   clusterCommand<NospaceOptions>(nospace, freeSpace);
   const quorum = rescue
     .command("etcd-quorum")
-    .description("form etcd again from what is left, after most of its members are lost for good")
-    .option("--from <peer-or-snapshot>", "what to form it from; default: the newest data")
+    .description("rebuild etcd from the surviving data, after a majority of its members are permanently lost")
+    .option("--from <peer-or-snapshot>", "peer or snapshot to rebuild it from; default: the newest data")
     .option("--without <peers>", WITHOUT, names)
-    .option("--rejoin", "take back peers that are not part of the majority")
-    .option("--yes", "do not ask for the cluster's name first");
+    .option("--rejoin", "rejoin peers that are not part of the majority")
+    .option("--yes", "skip the confirmation prompt");
   clusterCommand<QuorumOptions>(quorum, reform);
   const restoreEtcd = rescue
     .command("restore-etcd")
     .description("replace etcd's data with a snapshot, with or without quorum; the old data is kept")
     .argument("<snapshot>", "name of a file in backups/etcd on any peer")
     .option("--without <peers>", WITHOUT, names)
-    .option("--yes", "do not ask for the cluster's name first");
+    .option("--yes", "skip the confirmation prompt");
   clusterCommand<QuorumOptions>(restoreEtcd, restore);
 }
 
-const WITHOUT = "peers that are unreachable and switched off or gone, e.g. a,b";
+const WITHOUT = "peers that are unreachable and powered off or gone, e.g. a,b";
 
 interface NospaceOptions {
   readonly force?: boolean;
@@ -52,7 +52,9 @@ async function freeSpace({ cluster, o }: Asked<NospaceOptions>): Promise<number>
   const report = await cluster.ask((client) => client.rescue.nospace());
   note(nospaceText(report));
   if (report.raisedBy.length === 0 && !o.force) {
-    throw new Error("etcd has room, so there is nothing to do; --force compacts and defragments anyway");
+    throw new Error(
+      "etcd has free space, so there is nothing to do; --force compacts and defragments anyway",
+    );
   }
   if (!o.yes) await confirmByName(report.cluster, FREE_SPACE, "--yes");
   const request = { cluster: report.cluster, force: o.force };
@@ -62,7 +64,7 @@ async function freeSpace({ cluster, o }: Asked<NospaceOptions>): Promise<number>
 }
 
 const FREE_SPACE =
-  "The history of all keys is compacted. Then the members are defragmented one after the other; each one doesn't answer for some seconds. " +
+  "The history of all keys is compacted. Then the members are defragmented one at a time; each one is unavailable for a few seconds. " +
   "No key is lost.";
 
 function nospaceText({ raisedBy, databases, silent }: NospaceReport): string {
@@ -76,7 +78,7 @@ function nospaceText({ raisedBy, databases, silent }: NospaceReport): string {
   const others = raisedBy.filter((name) => !databases.some((d) => d.peer === name));
   return [
     table(["peer", "etcd", "size", "in use", "alarm"], rows),
-    ...silent.map(({ peer, error }) => `${peer} does not answer: ${error}`),
+    ...silent.map(({ peer, error }) => `${peer} is unreachable: ${error}`),
     ...(others.length > 0 ? [`NOSPACE was raised by ${others.join(", ")} as well`] : []),
   ].join("\n");
 }
@@ -127,7 +129,7 @@ function planText({ peers, silent, source, warnings }: ReformPlan): string {
   ]);
   return [
     table(["peer", "etcd", "revision", "snapshot"], rows),
-    ...silent.map(({ error }) => `does not answer: ${error}`),
+    ...silent.map(({ error }) => `unreachable: ${error}`),
     ...(source ? [`best source: ${sourceText(source)}`] : []),
     ...warnings.map((w) => `note: ${w}`),
   ].join("\n");
@@ -135,7 +137,7 @@ function planText({ peers, silent, source, warnings }: ReformPlan): string {
 
 function question({ peers, source }: ReformPlan): string {
   const names = peers.flatMap((p) => (p.etcd === "none" ? [] : [p.peer])).join(", ");
-  return `etcd is formed again on ${names} from ${sourceText(source!)}; their old data is kept.`;
+  return `etcd is rebuilt on ${names} from ${sourceText(source!)}; their old data is kept.`;
 }
 
 function sourceText({ kind, peer, revision, file }: RescueSource): string {
@@ -147,7 +149,7 @@ function reformedText({ members, without, source, file, putAside, movedLog: log 
   return [
     facts([
       ["members", members.join(", ")],
-      ["formed from", sourceText(source)],
+      ["rebuilt from", sourceText(source)],
       ["copy", file],
       ["old data", `${putAside}, in the etcd directory of each peer: delete it once everything works`],
       ...(log?.segments

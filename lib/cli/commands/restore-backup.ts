@@ -19,13 +19,9 @@ interface RestoreOptions {
 export function addRestoreBackup(program: Command): void {
   const command = program
     .command("restore-backup")
-    .description("restore collections from a backup; refuses to start if one of them exists")
+    .description("restore collections from a backup; fails if one of them exists")
     .argument("<name>", "name of the backup")
-    .option(
-      "--collections <names>",
-      "only these: collection or database/collection, separated by commas",
-      names,
-    )
+    .option("--collections <names>", "only these: collection or database/collection, comma-separated", names)
     .option("--rename <from=to>", "restore one under another name; may be repeated", rename, {})
     .option("--drop-existing", "replace collections that exist, each once the restored one is complete")
     .addOption(
@@ -36,8 +32,8 @@ export function addRestoreBackup(program: Command): void {
     )
     .option("--no-load", "don't load any collection")
     .option("--allow-unencrypted", ALLOW_UNENCRYPTED)
-    .option("--dry-run", "only show what a restore would do, and what doesn't fit")
-    .option("--force", "with --drop-existing: don't ask for the backup's name first");
+    .option("--dry-run", "only show what a restore would do, and any conflicts")
+    .option("--force", "with --drop-existing: skip the confirmation prompt");
   jobCommand<RestoreOptions>(command, {
     request: ({ collections, rename, dropExisting, keepExisting, load, dryRun, allowUnencrypted }, name) => ({
       type: "restore-backup",
@@ -71,7 +67,7 @@ export function reportText(report: Partial<Report> | undefined): string | undefi
   const lines = [
     ...(dryRun ? steps.map((step) => ["would be done", step]) : []),
     ...warnings.map((warning) => [tinted("warning"), warning]),
-    ...refusals.map((refusal) => [tinted("refused"), refusal]),
+    ...refusals.map((refusal) => [tinted("rejected"), refusal]),
   ];
   const told = lines.length > 0 ? table(["", ""], lines) : "";
   return dryRun ? told : [told, `${rows} rows restored`].filter(Boolean).join("\n\n");

@@ -19,7 +19,7 @@ type RotateAsked = Asked<RotateOptions>;
 export function addRotateToken(program: Command): void {
   const command = program
     .command("rotate-token")
-    .description("replace the token of the daemons' API on all peers at once")
+    .description("rotate the daemon API token on all peers at once")
     .option("--print", "print the new token, and also write it to the context if there is one")
     .option("--sha256 <hex>", "SHA-256 of a token that you have created yourself", sha256)
     .option("-d, --detach", "do not wait for the job to finish");
@@ -29,7 +29,8 @@ export function addRotateToken(program: Command): void {
 }
 
 async function rotateTo({ cluster, o }: RotateAsked, sha256: string): Promise<number> {
-  if (o.print) throw new UsageError("--print shows a token that is made here: leave out --sha256 or --print");
+  if (o.print)
+    throw new UsageError("--print shows a token that is generated here: leave out --sha256 or --print");
   const job = await submit(cluster, { type: "rotate-token", params: { sha256 } });
   if (o.detach) return announce(job, o.output);
   const ended = await followJob(cluster, job, { quiet: o.output === "json" });

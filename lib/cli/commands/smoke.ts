@@ -8,7 +8,7 @@ import { table } from "../table";
 export function addSmoke(program: Command): void {
   const command = program
     .command("smoke")
-    .description("insert vectors and find them again through every peer's load balancer");
+    .description("insert vectors and search for them through every peer's load balancer");
   jobCommand(command, {
     request: () => ({ type: "smoke" }),
     text: (job) => smokeText(resultOf(job)),

@@ -120,9 +120,7 @@ function supervisorFacts({
 }: StatusReply): (readonly [string, string])[] {
   return [
     ...brokenLinks.map((link, i) => [i === 0 ? "network" : "", linkText(link)] as const),
-    ...(out
-      ? [["out of service", `${out.peer}, until its links are good again (${out.reason})`] as const]
-      : []),
+    ...(out ? [["out of service", `${out.peer}, until its links recover (${out.reason})`] as const] : []),
     ...(paused ? [["paused", pauseText(paused)] as const] : []),
   ];
 }

@@ -19,7 +19,7 @@ interface HandOver {
 }
 
 export function addStepDown(program: Command): void {
-  const command = program.command("step-down").description("make the leader hand over to another peer");
+  const command = program.command("step-down").description("transfer leadership to another peer");
   clusterCommand(command, async ({ cluster, o }) => {
     const { leader } = await cluster.ask((client) => client.leader());
     if (!leader) throw new Error("there is no leader right now: try again in a few seconds");

@@ -13,7 +13,7 @@ export function addStop(program: Command): void {
   const command = program
     .command("stop")
     .description("stop Milvus, its queue and its storage on every peer, with all data kept")
-    .option("--yes", "do not ask for the cluster's name first");
+    .option("--yes", "skip the confirmation prompt");
   jobCommand<StopOptions>(command, {
     confirm: async ({ cluster, o }) => (o.yes ? undefined : confirm(cluster)),
     request: () => ({ type: "stop-cluster" }),
@@ -49,7 +49,7 @@ interface RebootOptions {
 export function addReboot(program: Command): void {
   const command = program
     .command("reboot")
-    .description("reboot VMs one after the other, each once the one before is healthy again")
+    .description("reboot VMs one at a time, each once the previous one is healthy again")
     .option("--rolling", "all peers")
     .option("--peer <names...>", "only these peers");
   jobCommand<RebootOptions>(command, {

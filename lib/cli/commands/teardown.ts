@@ -18,8 +18,8 @@ export function addTeardown(program: Command): void {
   program
     .command("teardown")
     .description("remove milvus-onprem from this VM only; the data stays")
-    .option("--data", "also delete all data of this VM, for good")
-    .option("--force", "do not ask for the cluster's name first")
+    .option("--data", "also permanently delete all data of this VM")
+    .option("--force", "skip the confirmation prompt")
     .option("--data-root <directory>", "where the data is; default: as this peer was set up")
     .addOption(outputOption())
     .action(teardown);
@@ -65,13 +65,13 @@ function warnOthers({ identity }: PeerPapers, status: StatusReply | undefined): 
   if (others.length === 0) return;
   const names = others.map((p) => p.name).join(", ");
   note(
-    `warning: ${names} still belong${others.length === 1 ? "s" : ""} to this cluster and will miss this peer until another VM takes ` +
-      `its place: milvus-onprem join HOST:PORT --replace ${identity.name}`,
+    `warning: ${names} still belong${others.length === 1 ? "s" : ""} to this cluster and will miss this peer until another VM replaces it` +
+      `: milvus-onprem join HOST:PORT --replace ${identity.name}`,
   );
 }
 
 async function confirm(name: string, { force, data }: TeardownOptions, dataRoot: string): Promise<void> {
   if (force) return;
-  const what = data ? `and all data in ${dataRoot} is deleted for good` : `the data in ${dataRoot} stays`;
+  const what = data ? `and all data in ${dataRoot} is permanently deleted` : `the data in ${dataRoot} stays`;
   await confirmByName(name, `This VM leaves "${name}", ${what}.`, "--force");
 }

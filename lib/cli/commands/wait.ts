@@ -133,7 +133,7 @@ export function addWait(program: Command): void {
     .description("wait until the cluster is healthy or formed, has a leader, or a job has ended")
     .argument("[job]", "id of the job, with --for job")
     .addOption(goals)
-    .option("--timeout <time>", "give up after, e.g. 90s, 10m or 1h", seconds, DEFAULT_SECONDS);
+    .option("--timeout <time>", "timeout, e.g. 90s, 10m or 1h", seconds, DEFAULT_SECONDS);
   clusterCommand<WaitOptions>(command, async ({ cluster, o }, jobId) => {
     if ((o.for === "job") !== (jobId !== undefined)) {
       throw new UsageError("--for job needs the id of a job, and the others take none");

@@ -100,7 +100,7 @@ interface ChangeOptions extends JobCommandOptions {
 /** Makes a command bring the cluster to another spec by the steps that a plan would show. */
 export function changeCommand<O = object>(command: Command, change: ChangeCommand<O>): void {
   command.option("--dry-run", "only show the steps").option("-d, --detach", "do not wait for it to finish");
-  if (change.asks) command.option("--yes", "do not ask for the cluster's name first");
+  if (change.asks) command.option("--yes", "skip the confirmation prompt");
   clusterCommand<O & ChangeOptions>(command, async ({ cluster, o }, given = "") => {
     const { steps, legs, from } = await planned(cluster, (inForce) =>
       change.to(inForce, given, { cluster, o }),
@@ -114,7 +114,7 @@ export function changeCommand<O = object>(command: Command, change: ChangeComman
       await confirmByName(from.name, "The leader will take these steps.", "--yes");
     }
     if (o.detach && legs.length > 1)
-      throw new UsageError(`this takes ${legs.length} jobs, one after the other: leave --detach out`);
+      throw new UsageError(`this takes ${legs.length} jobs, one at a time: leave --detach out`);
     if (o.detach) return announce(await submitChange(cluster, legs[0]!), o.output);
     const ended = await inTurn(cluster, legs, { quiet: o.output === "json" });
     print(o.output, ended, () =>

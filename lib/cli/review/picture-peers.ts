@@ -84,7 +84,7 @@ function runsOf(spec: ClusterSpec | undefined, peer: PeerSpec | undefined): stri
   return spec && peer
     ? rolesOf(spec, peer)
         .map(({ name }) => name)
-        .join(", ") || "no role of Milvus"
+        .join(", ") || "no Milvus role"
     : "";
 }
 

@@ -100,7 +100,7 @@ function checked(resource: ResourceChange, source: string): ResourceChange {
   throw new Error(`${source}: ${resource.address} has an unexpected format: ${problem}. ${HOW}`);
 }
 
-const HOW = "Make it with: terraform plan -out plan && terraform show -json plan > plan.json";
+const HOW = "Create it with: terraform plan -out plan && terraform show -json plan > plan.json";
 
 const notJson = (source: string): string => `${source} is a plan file, not its JSON. ${HOW}`;
 

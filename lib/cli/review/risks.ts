@@ -14,7 +14,7 @@ interface Rule {
 export const RULES = {
   "data-deleted": { level: "error", text: "A cluster is destroyed with its data." },
   "cluster-destroyed": { level: "error", text: "A cluster is destroyed; its data stays." },
-  "cluster-replaced": { level: "error", text: "A cluster is destroyed and formed again, empty." },
+  "cluster-replaced": { level: "error", text: "A cluster is destroyed and recreated, empty." },
   "credentials-lost": {
     level: "error",
     text: "The CA and the secrets of a cluster that stays are deleted.",
@@ -38,7 +38,7 @@ export const RULES = {
     level: "warning",
     text: "The steps or files depend on values that are only known during the apply.",
   },
-  "second-look": { level: "warning", text: "Allowed, but worth a second look." },
+  "second-look": { level: "warning", text: "Allowed, but needs review." },
   "plan-incomplete": { level: "warning", text: "Terraform postpones some changes." },
 } as const satisfies Readonly<Record<string, Rule>>;
 
@@ -100,7 +100,7 @@ export function clusterRisks(c: ClusterChange, fate: Fate, specs: Specs, steps: 
       ? drift(c).map((d) =>
           d.kind === "certificate"
             ? found("second-look", `an apply renews certificates: ${driftText(d)}`)
-            : found("changed-by-hand", `an apply puts back what was changed by hand: ${driftText(d)}`),
+            : found("changed-by-hand", `an apply reverts what was changed manually: ${driftText(d)}`),
         )
       : []),
     ...(steps.differs && steps.rows.length > 0 ? [found("unfinished-change", UNFINISHED)] : []),
@@ -114,7 +114,7 @@ type Found = (rule: RuleId, message: string) => Risk;
 
 const UNFINISHED =
   "these steps don't lead from the recorded cluster to the planned one: an earlier change is unfinished (see " +
-  "milvus-onprem jobs list), or another release has made the plan; the plan's own steps are shown";
+  "milvus-onprem jobs list), or another release has created the plan; the plan's own steps are shown";
 
 /** Risks of a cluster that is destroyed, or forgotten by Terraform. */
 function endRisks({ before }: ClusterChange, fate: Fate, found: Found): Risk[] {
@@ -122,7 +122,7 @@ function endRisks({ before }: ClusterChange, fate: Fate, found: Found): Risk[] {
   if (fate === "forgotten")
     return [found("cluster-forgotten", `Terraform forgets cluster ${name}; it keeps running`)];
   if (fate !== "destroyed" && fate !== "replaced") return [];
-  const again = fate === "replaced" ? ", and an empty one is formed in its place" : "";
+  const again = fate === "replaced" ? ", and an empty one is created in its place" : "";
   if (before?.on_destroy === "delete_data")
     return [
       found(
@@ -193,6 +193,6 @@ function unknownTexts({ unknownAddresses: names }: Specs, fate: Fate, { rows, pr
   return fate === "created"
     ? [`${what}: no file that holds it can be shown`]
     : [
-        `${what}: the steps below are those for an address that stays, and an apply that finds another one is refused`,
+        `${what}: the steps below are those for an address that stays, and an apply that finds another one is rejected`,
       ];
 }

@@ -38,7 +38,7 @@ export async function refusal(
   if (!(error instanceof DaemonError)) return error as Error;
   if (error.status === 401 || error.status === 429) {
     const why = await whyRefused(admission);
-    return new Error(`${error.peer}: the cluster refuses this token: ${why}; ${next}`);
+    return new Error(`${error.peer}: the cluster rejects this token: ${why}; ${next}`);
   }
   if (error.status === 404)
     return new Error(
@@ -51,7 +51,7 @@ export async function refusal(
 async function whyRefused({ daemon, token }: Pick<AdmissionClient, "daemon" | "token">): Promise<string> {
   const end = joinTokenEnd(token);
   if (end === undefined) return "it was rotated, or mistyped";
-  const another = "make another one on a peer with `milvus-onprem join-token`";
+  const another = "create another one on a peer with `milvus-onprem join-token`";
   if (end.getTime() < Date.now()) return `it expired at ${moment(end.toISOString())}; ${another}`;
   const theirs = await daemon.version().catch(() => undefined);
   if (theirs && theirs.version !== version)

@@ -24,7 +24,7 @@ const EXISTS = 17;
 
 export async function readDraft(machine: Machine): Promise<JoinDraft | undefined> {
   const script = `[ ! -e ${FILE} ] || cat ${FILE}`;
-  const { stdout } = await machine.check(script, { what: "look for an unfinished join", secret: true });
+  const { stdout } = await machine.check(script, { what: "check for an unfinished join", secret: true });
   if (stdout.trim() === "") return undefined;
   try {
     return JSON.parse(stdout) as JoinDraft;

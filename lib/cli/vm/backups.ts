@@ -37,12 +37,12 @@ export function backupOptions(command: Command): Command {
       "file with the bucket's access key on one line, its secret on the next",
     )
     .option("--backup-ca-file <file>", "file with the CA (PEM) that signed the store's certificate")
-    .option("--backup-identity-file <file>", "file made by age-keygen, to encrypt backups")
-    .option("--backup-schedule <cron>", 'when backups are made, e.g. "30 2 * * *"; default: never')
+    .option("--backup-identity-file <file>", "file created by age-keygen, to encrypt backups")
+    .option("--backup-schedule <cron>", 'when backups are created, e.g. "30 2 * * *"; default: never')
     .option("--backup-time-zone <name>", "time zone of the schedules, e.g. Europe/Berlin; default UTC")
     .option(
       "--backup-keep <span=count>",
-      "how many last (7), daily, weekly or monthly backups to keep; repeat",
+      "how many last (7), daily, weekly or monthly backups to keep; repeatable",
       collect,
     )
     .option("--backup-drill-schedule <cron>", "when to try restoring the newest one; default: never");

@@ -47,7 +47,7 @@ export function findingsText(findings: readonly Finding[]): string {
 /** Finds data that a teardown kept. A new cluster has other credentials, so it could not read the data, and would fail late. */
 async function keptData(machine: Machine, dataRoot: string): Promise<Finding[]> {
   const script = `find ${quote(dataRoot)} -mindepth 2 -type f ! -path ${quote(`${dataRoot}/daemon/*`)} | head -n 1`;
-  const { stdout } = await machine.check(script, { what: "look for kept data" });
+  const { stdout } = await machine.check(script, { what: "check for kept data" });
   if (stdout.trim() === "") return [];
   return [
     {

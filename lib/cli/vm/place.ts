@@ -82,7 +82,7 @@ function refusePlace({ peers, clusterName }: JoinTerms, name: string, { replace 
     );
   if (replace === undefined && holder)
     throw new Error(
-      `name "${name}" belongs to the peer at ${holder.address}; give another one with --name, or, if that VM is lost for good, ` +
+      `name "${name}" belongs to the peer at ${holder.address}; give another one with --name, or, if that VM is permanently lost, ` +
         `replace it with --replace ${name}. Nothing has been changed`,
     );
 }

@@ -6,10 +6,10 @@ import { note } from "../output";
 import type { ThisVm } from "./this-vm";
 
 const VISIBLE =
-  "warning: every user of this VM can see the token in the list of processes. Safer: leave it out, and the command asks for it; or pass it " +
+  "warning: every user of this VM can see the token in the process list. Safer: leave it out, and the command prompts for it; or pass it " +
   "through standard input (-) or --token-file";
 const TOO_MIGHTY =
-  "warning: this is the cluster's own token, which can do everything. `milvus-onprem join-token` on a peer makes one that expires, and can " +
+  "warning: this is the cluster's own token, which can do everything. `milvus-onprem join-token` on a peer creates one that expires, and can " +
   "only be used for joining";
 
 export async function readToken(

@@ -19,7 +19,7 @@ export async function settings(
 ): Promise<string[]> {
   if (secretSettings(config).length > 0)
     note(
-      "warning: every user of this VM can see --config in the list of processes. Safer for keys: --config-file",
+      "warning: every user of this VM can see --config in the process list. Safer for keys: --config-file",
     );
   return [...config, ...(configFile === undefined ? [] : settingsIn(await machine.readFile(configFile)))];
 }

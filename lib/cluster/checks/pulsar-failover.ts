@@ -34,7 +34,7 @@ function survivors(host: string, spec: ClusterSpec): Problem[] {
   const members = etcdPeers(spec).length;
   const left = members - Number(hasEtcd(spec, { name: host }));
   if (left >= etcdQuorum(spec)) return [];
-  const message = `without ${host}, ${left} of ${members} members of etcd are left, which is not a majority; use at least three peers`;
+  const message = `without ${host}, ${left} of ${members} etcd members are left, which is not a majority; use at least three peers`;
   return [error(PATH, message)];
 }
 

@@ -128,7 +128,7 @@ function externalPulsar(queue: ExternalPulsarQueue): Problem[] {
         ]),
     ...(queue.token
       ? []
-      : [warning(at("token"), "the broker accepts clients without a token, so anybody can use it; set one")]),
+      : [warning(at("token"), "the broker accepts clients without a token, so anyone can use it; set one")]),
   ];
 }
 
@@ -155,7 +155,7 @@ function externalKafka(queue: ExternalKafkaQueue): Problem[] {
       : [
           warning(
             at("protocol"),
-            "the brokers accept clients without a user, so anybody can use them; use a SASL protocol",
+            "the brokers accept clients without a user, so anyone can use them; use a SASL protocol",
           ),
         ]),
   ];

@@ -54,7 +54,7 @@ function enough(role: RoleName, spec: ClusterSpec): Problem[] {
   return [
     warning(
       "peers",
-      `only "${peers[0]!.name}" has the role "${role}": ${LOST[role]} while it is away; give the role to another peer, too`,
+      `only "${peers[0]!.name}" has the role "${role}": ${LOST[role]} while it is down; give the role to another peer, too`,
     ),
   ];
 }

@@ -13,7 +13,7 @@ export function checkSecurity(spec: ClusterSpec, family: Family | undefined): Pr
       : [
           warning(
             "security.authentication",
-            "everybody who can reach the client port can read and write everything; leave authentication on",
+            "anyone who can reach the client port can read and write everything; leave authentication on",
           ),
         ]),
     ...(internalTls && family && !family.internalTls
@@ -55,7 +55,7 @@ function rulesWithoutFirewall({ security }: ClusterSpec): Problem[] {
 function etcdAcceptsClients({ images }: ClusterSpec): Problem {
   return warning(
     "images.etcd",
-    `by its tag, ${images.etcd} may give full access to a client of Milvus whose certificate has the name of a peer, or "root"; ` +
+    `by its tag, ${images.etcd} may give full access to a Milvus client whose certificate has the name of a peer, or "root"; ` +
       "use an image of etcd 3.5.15 or later, tagged with its version",
   );
 }

@@ -92,7 +92,7 @@ export function checkConfig(spec: Config, family: Family): Problem[] {
   return [...open, ...secret];
 }
 
-const EXPOSED = "everybody who sees a plan can read this value; set it in secretConfig instead";
+const EXPOSED = "anyone who sees a plan can read this value; set it in secretConfig instead";
 
 function checkKey(path: string, key: string, spec: Config, family: Family): Problem[] {
   const { version, config, secretConfig = [] } = spec;

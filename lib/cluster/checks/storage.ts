@@ -17,8 +17,8 @@ export function checkStorage(input: ClusterSpecInput, spec: ClusterSpec): Proble
   if ((s3 === undefined) === (pools === undefined || pools.length === 0)) {
     const message =
       s3 === undefined
-        ? "the cluster has no object storage; give it a pool of MinIO or an S3 endpoint"
-        : "the cluster has both pools of MinIO and an S3 endpoint; choose one";
+        ? "the cluster has no object storage; give it a MinIO pool or an S3 endpoint"
+        : "the cluster has both MinIO pools and an S3 endpoint; choose one";
     return [error("storage", message), ...bucket];
   }
   const { storage } = spec;
@@ -68,12 +68,15 @@ function checkMember(spec: ClusterSpec, name: string, i: number, at: number): Pr
 function drives(path: string, { mountPoints, drivesPerPeer }: PoolSpec): Problem[] {
   if (mountPoints.length === 0 && drivesPerPeer === 0)
     return [
-      error(path, "a pool needs drives; say how many each peer has, or where they are mounted (mountPoints)"),
+      error(
+        path,
+        "a pool needs drives; specify how many each peer has, or where they are mounted (mountPoints)",
+      ),
     ];
   if (mountPoints.length === 0 || mountPoints.length === drivesPerPeer)
     return Number.isInteger(drivesPerPeer) && drivesPerPeer >= 1 && drivesPerPeer <= MAX_DRIVES
       ? []
-      : [error(path, `${drivesPerPeer} is not a whole number from 1 to ${MAX_DRIVES}`)];
+      : [error(path, `${drivesPerPeer} is not an integer from 1 to ${MAX_DRIVES}`)];
   return [
     error(
       path,

@@ -24,7 +24,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2025-64513",
     of: "milvus",
-    what: "whoever reaches Milvus can do everything without a password",
+    what: "anyone who can reach Milvus can do everything without a password",
     matters: "passwords",
     affected: [
       { from: "2.3.0", fixedIn: "2.4.24" },
@@ -36,7 +36,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-26190",
     of: "milvus",
-    what: "whoever reaches a metrics port of Milvus can read and change all data",
+    what: "anyone who can reach a Milvus metrics port can read and change all data",
     matters: "open ports",
     affected: [
       { from: "2.3.0", fixedIn: "2.5.27" },
@@ -47,7 +47,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-69111",
     of: "milvus",
-    what: "whoever reaches a metrics port of Milvus can stop it",
+    what: "anyone who can reach a Milvus metrics port can stop it",
     matters: "open ports",
     affected: [
       { from: "2.3.0", through: "2.6.22" },
@@ -58,7 +58,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-33343",
     of: "etcd",
-    what: "whoever has Milvus' certificate can read and change all keys",
+    what: "anyone with Milvus' certificate can read and change all keys",
     matters: "always",
     affected: [
       { from: "3.5.0", fixedIn: "3.5.28" },
@@ -69,7 +69,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-33413",
     of: "etcd",
-    what: "whoever has Milvus' certificate can block all writes",
+    what: "anyone with Milvus' certificate can block all writes",
     matters: "always",
     affected: [
       { from: "3.5.0", fixedIn: "3.5.28" },
@@ -80,7 +80,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-44283",
     of: "etcd",
-    what: "whoever has Milvus' certificate can read more than Milvus' keys",
+    what: "anyone with Milvus' certificate can read more than Milvus' keys",
     matters: "always",
     affected: [
       { from: "3.5.0", fixedIn: "3.5.30" },
@@ -91,7 +91,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-73499",
     of: "etcd",
-    what: "whoever has Milvus' certificate can watch more than Milvus' keys",
+    what: "anyone with Milvus' certificate can watch more than Milvus' keys",
     matters: "always",
     affected: [
       { from: "3.5.0", fixedIn: "3.5.33" },
@@ -103,7 +103,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-73500",
     of: "etcd",
-    what: "whoever reaches etcd's ports can use up its memory",
+    what: "anyone who can reach etcd's ports can use up its memory",
     matters: "open ports",
     affected: [
       { from: "3.5.0", fixedIn: "3.5.33" },
@@ -115,7 +115,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2023-28432",
     of: "minio",
-    what: "whoever reaches MinIO can read its root password",
+    what: "anyone who can reach MinIO can read its root password",
     matters: "open ports",
     affected: [{ from: "RELEASE.2019-12-17T23-16-33Z", fixedIn: "RELEASE.2023-03-20T20-16-18Z" }],
     source: "https://nvd.nist.gov/vuln/detail/CVE-2023-28432",
@@ -123,7 +123,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2024-55949",
     of: "minio",
-    what: "whoever has Milvus' account of MinIO can become its administrator",
+    what: "anyone with Milvus' MinIO account can become its administrator",
     matters: "always",
     affected: [{ from: "RELEASE.2022-06-25T15-50-16Z", fixedIn: "RELEASE.2024-12-13T22-19-12Z" }],
     source: "https://github.com/advisories/GHSA-cwq8-g58r-32hg",
@@ -131,7 +131,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-40344",
     of: "minio",
-    what: "whoever reaches MinIO and knows the name of an account can write objects",
+    what: "anyone who can reach MinIO and knows the name of an account can write objects",
     matters: "open ports",
     affected: [{ from: "RELEASE.2023-05-18T00-05-36Z", fixedIn: "RELEASE.2026-04-11T03-20-12Z" }],
     source: "https://github.com/advisories/GHSA-9c4q-hq6p-c237",
@@ -139,7 +139,7 @@ export const VULNERABILITIES: readonly Vulnerability[] = [
   {
     id: "CVE-2026-41145",
     of: "minio",
-    what: "whoever reaches MinIO and knows the name of an account can write objects",
+    what: "anyone who can reach MinIO and knows the name of an account can write objects",
     matters: "open ports",
     affected: [{ from: "RELEASE.2023-05-18T00-05-36Z", fixedIn: "RELEASE.2026-04-11T03-20-12Z" }],
     source: "https://github.com/advisories/GHSA-hv4r-mvr4-25vw",

@@ -27,7 +27,7 @@ export const DAEMON_ALERTS: Readonly<Record<string, RunbookEntry>> = {
     rule: "MilvusPeerDown",
     summary: "The daemon of {node} is unreachable",
     advice:
-      "Check the VM, its network, Docker, and the container `milvus-onprem`. If the VM is lost for good, replace it in the program.",
+      "Check the VM, its network, Docker, and the container `milvus-onprem`. If the VM is permanently lost, replace it in the program.",
   },
   LINK_DOWN_ALERT: {
     rule: "MilvusLinkDown",
@@ -44,7 +44,7 @@ export const DAEMON_ALERTS: Readonly<Record<string, RunbookEntry>> = {
     rule: "MilvusPulsarDown",
     summary: "Pulsar on {node} is down, so writes and strong reads wait",
     advice:
-      "Bring its VM back, or read `milvus-onprem logs pulsar` there. If the VM and its disk are lost for good, move Pulsar to another peer in the program.",
+      "Bring its VM back, or read `milvus-onprem logs pulsar` there. If the VM and its disk are permanently lost, move Pulsar to another peer in the program.",
   },
   ETCD_FULL_ALERT: {
     rule: "MilvusEtcdFull",
@@ -65,7 +65,7 @@ export const DAEMON_ALERTS: Readonly<Record<string, RunbookEntry>> = {
   DRIVE_DOWN_ALERT: {
     rule: "MilvusDriveDown",
     summary: "MinIO on {node} can't use the drive {disk}",
-    advice: "Mount an empty disk at the same place. Don't reboot other VMs until MinIO has healed it.",
+    advice: "Mount an empty disk at the same mount point. Don't reboot other VMs until MinIO has healed it.",
   },
   COMPONENT_RESTART_LOOP: {
     rule: "MilvusRestartLoop",
@@ -97,7 +97,7 @@ export const DAEMON_ALERTS: Readonly<Record<string, RunbookEntry>> = {
     rule: "MilvusDrillFailed",
     summary: "A scheduled restore drill has failed, or is overdue",
     advice:
-      "The job's log lists each difference. Make a new backup, test it with `milvus-onprem backups drill`, and keep the older ones until one passes.",
+      "The job's log lists each difference. Create a new backup, test it with `milvus-onprem backups drill`, and keep the older ones until one passes.",
   },
   PAUSED_ALERT: {
     rule: "MilvusPaused",
@@ -118,7 +118,7 @@ export const PROMETHEUS_ALERTS = {
     rule: "MilvusEtcdNoQuorum",
     summary: "etcd has no quorum, so Milvus is down and there is no leader",
     advice:
-      "Bring back a majority of the etcd members. If they are lost for good, run `milvus-onprem rescue etcd-quorum`.",
+      "Bring back a majority of the etcd members. If they are permanently lost, run `milvus-onprem rescue etcd-quorum`.",
   },
   targetDown: {
     rule: "MilvusTargetDown",

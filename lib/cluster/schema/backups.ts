@@ -20,7 +20,7 @@ export const BACKUP_ENGINES = ["portable", "milvus-backup"] as const;
 /** Settings that are the same in a program, in Terraform and in the cluster's specification. */
 export const backupSettings = z.strictObject({
   schedule: optional(z.string().min(1), "never").describe(
-    "When backups are made automatically: five fields of cron, e.g. `30 2 * * *`.",
+    "When backups are created automatically: five cron fields, e.g. `30 2 * * *`.",
   ),
   timeZone: z
     .string()
@@ -30,13 +30,13 @@ export const backupSettings = z.strictObject({
   keep: keep
     .prefault({})
     .describe(
-      "Which scheduled backups are kept. The others are deleted after each new one. Backups that you make yourself stay.",
+      "Which scheduled backups are kept. The others are deleted after each new one. Backups that you create manually stay.",
     ),
   drillSchedule: optional(z.string().min(1), "never").describe(
-    "When the newest backup is tried: restored into a scratch database, compared, and removed again. Five fields of cron.",
+    "When the newest backup is tested: restored into a scratch database, compared, and removed again. A five-field cron expression.",
   ),
   engine: optional(oneOf(BACKUP_ENGINES), '"portable"').describe(
-    "Tool that makes the backups. `portable` reads rows through Milvus' API; its backups can be verified row by row and restored into any version. `milvus-backup` copies Milvus' files, which is faster for much data, but they can't be encrypted or drilled, and are restored into Milvus 2.4 or newer only.",
+    "Tool that creates the backups. `portable` reads rows through Milvus' API; its backups can be verified row by row and restored into any version. `milvus-backup` copies Milvus' files, which is faster for large datasets, but they can't be encrypted or drilled, and are restored into Milvus 2.4 or newer only.",
   ),
 });
 

@@ -20,7 +20,7 @@ const virtualIp = optional(z.string().min(1), "none").describe(
 /** What a user writes about a cluster. `compileSpec` makes a specification of it. */
 export const clusterInput = z.strictObject({
   name: z.string().describe("Name of the cluster, a DNS label."),
-  version: z.string().describe("Version of Milvus, e.g. v2.6.22."),
+  version: z.string().describe("Milvus version, e.g. v2.6.22."),
   peers: z.array(
     z.strictObject({
       name: z.string(),
@@ -34,11 +34,11 @@ export const clusterInput = z.strictObject({
   ),
   ...clusterSettings.shape,
   config: optional(config, "none").describe(
-    'Settings of Milvus by dotted key, e.g. `{ "dataCoord.segment.maxSize" = "2048" }`: see docs/reference/configuration.md.',
+    'Milvus settings by dotted key, e.g. `{ "dataCoord.segment.maxSize" = "2048" }`: see docs/reference/configuration.md.',
   ),
   virtualIp,
   backups: optional(backupsInput, "on request, in the cluster's own bucket").describe(
-    "Where backups are stored, and when the cluster makes them: see docs/guides/backup.md.",
+    "Where backups are stored, and when the cluster creates them: see docs/guides/backup.md.",
   ),
 });
 
@@ -54,7 +54,7 @@ export const secretsMark = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{8}$/)
     .optional()
-    .describe("Changes with the secrets of backups, which no component of Milvus reads."),
+    .describe("Changes with the secrets of backups, which no Milvus component reads."),
 });
 
 export const peerSpec = z.strictObject({
@@ -63,12 +63,12 @@ export const peerSpec = z.strictObject({
     .string()
     .min(1)
     .describe("IP address or host name at which the other peers and clients reach it."),
-  roles: z.array(z.enum(ROLES)).describe("Roles of Milvus, in the order of the version."),
+  roles: z.array(z.enum(ROLES)).describe("Milvus roles, in the order of the version."),
   instance: z
     .string()
     .min(1)
     .optional()
-    .describe("Tells a VM from the one that had its name and address before it."),
+    .describe("Distinguishes a VM from the one that had its name and address before it."),
 });
 
 /** The specification: the cluster with all defaults filled in, as plain JSON without secrets. Rendering, planning and forming use it. */

@@ -45,7 +45,7 @@ export function whole(min: number, max = Number.MAX_SAFE_INTEGER): z.ZodNumber {
   return checked(z.number().int().min(min).max(max), (value) =>
     Number.isInteger(value) && value >= min && value <= max
       ? undefined
-      : `${value} is not a whole number ${bounds}`,
+      : `${value} is not an integer ${bounds}`,
   );
 }
 

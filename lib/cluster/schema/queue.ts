@@ -8,13 +8,13 @@ export const failover = z.strictObject({
   host: peerName.describe("Name of the peer on which Pulsar starts."),
   /** At least a minute, because Milvus' sessions and the host's lease must expire first. After more than a day, a person should decide. */
   afterSeconds: whole(60, 86_400).describe(
-    "Seconds, from 60 to 86400, for which the host must be gone and Pulsar silent.",
+    "Seconds, from 60 to 86400, for which the host and Pulsar must be unreachable.",
   ),
 });
 
 export const pulsarSettings = z.strictObject({
-  heapMb: whole(256).default(512).describe("Heap of the JVM in MiB, at least 256."),
-  directMemoryMb: whole(256).default(512).describe("Direct memory of the JVM in MiB, at least 256."),
+  heapMb: whole(256).default(512).describe("JVM heap in MiB, at least 256."),
+  directMemoryMb: whole(256).default(512).describe("JVM direct memory in MiB, at least 256."),
   retentionMinutes: whole(1, 525_600)
     .default(10_080)
     .describe(
@@ -35,7 +35,7 @@ export const pulsarSettings = z.strictObject({
 export const pulsarSingleton = z.strictObject({
   host: peerName.describe("Name of the peer that runs Pulsar. While it is down, nothing can be written."),
   lostHost: optional(checked(peerName, checkName), "none, Pulsar moves with all its data").describe(
-    "Name of the old host, if its VM and disk are lost for good. Pulsar then starts empty on `host`, and writes that Milvus had not yet flushed are lost.",
+    "Name of the old host, if its VM and disk are permanently lost. Pulsar then starts empty on `host`, and writes that Milvus had not yet flushed are lost.",
   ),
   failover: optional(failover, "none, writes wait").describe(
     "Start an empty Pulsar on another peer automatically when the host has been gone for some time. Writes that Milvus had not yet flushed are lost then.",

@@ -26,15 +26,15 @@ export const ports = z.strictObject({
   etcdClient: ownPort(2379).describe("etcd, for its clients."),
   etcdPeer: ownPort(2380).describe("etcd, between its members."),
   minio: ownPort(9000).describe("S3 API of MinIO."),
-  minioConsole: ownPort(9001).describe("Web console of MinIO, on loopback only."),
-  minioLocal: ownPort(9002).describe("Way to MinIO for Milvus on the same peer, on loopback only."),
+  minioConsole: ownPort(9001).describe("MinIO web console, on loopback only."),
+  minioLocal: ownPort(9002).describe("MinIO endpoint for Milvus on the same peer, on loopback only."),
   pulsar: ownPort(6650).describe("Pulsar."),
-  pulsarHttp: ownPort(8080).describe("Admin API of Pulsar."),
+  pulsarHttp: ownPort(8080).describe("Pulsar admin API."),
   milvusMetricsBase: ownPort(9091).describe(
-    "First of the consecutive ports, one for each role of Milvus, that serve `/healthz` and `/metrics`.",
+    "First of the consecutive ports, one for each Milvus role, that serve `/healthz` and `/metrics`.",
   ),
   milvusRest: ownPort(19533).describe(
-    "REST API of Milvus if `clientTls` is on. Otherwise REST uses the port `milvus`.",
+    "Milvus REST API if `clientTls` is on. Otherwise REST uses the port `milvus`.",
   ),
 });
 
@@ -63,9 +63,9 @@ export const directory = checked(z.string().regex(/^\/[^\0]+$/, "must be an abso
 
 /** Components whose data may be on a separate disk. MinIO's drives belong to its pools. */
 export const dataDirs = z.strictObject({
-  etcd: optional(directory, "in `dataRoot`").describe("Data of etcd."),
-  milvus: optional(directory, "in `dataRoot`").describe("Local data of Milvus."),
-  pulsar: optional(directory, "in `dataRoot`").describe("Data of Pulsar."),
+  etcd: optional(directory, "in `dataRoot`").describe("etcd data."),
+  milvus: optional(directory, "in `dataRoot`").describe("Local Milvus data."),
+  pulsar: optional(directory, "in `dataRoot`").describe("Pulsar data."),
 });
 
 /** Roles of Milvus. Which of them exist depends on the version. */
@@ -110,13 +110,15 @@ export const security = z.strictObject({
   authentication: z
     .boolean()
     .default(true)
-    .describe("Ask clients for a password. The password of Milvus' user `root` is generated."),
+    .describe(
+      "Require password authentication from clients. The password of Milvus' user `root` is generated.",
+    ),
   clientTls: oneOf(["off", "server", "mutual"])
     .default("off")
     .describe(
-      "TLS on the client port. With `server`, Milvus shows a certificate of the cluster's authority; with `mutual`, clients must show one, too. REST then has a port of its own, `ports.milvusRest`.",
+      "TLS on the client port. With `server`, Milvus presents a certificate of the cluster's CA; with `mutual`, clients must present one, too. REST then has a port of its own, `ports.milvusRest`.",
     ),
-  internalTls: z.boolean().default(false).describe("TLS between the roles of Milvus, from 2.5 on."),
+  internalTls: z.boolean().default(false).describe("TLS between the Milvus roles, from 2.5 on."),
   internalPorts: optional(
     oneOf(["closed", "open"]),
     '`"closed"`; a cluster that was formed before 0.3.0 stays open until you set this, `firewall` or `metricsNetworks`',
@@ -151,7 +153,7 @@ export const control = z.strictObject({
   backupBeforeUpgrade: z
     .boolean()
     .default(false)
-    .describe("Back up all data before an upgrade of Milvus. A snapshot of etcd is taken in any case."),
+    .describe("Back up all data before a Milvus upgrade. An etcd snapshot is taken in any case."),
 });
 
 /** Settings that are the same in a program, in Terraform and in the cluster's specification. */
@@ -161,7 +163,7 @@ export const settings = z.strictObject({
     .describe(
       "`cluster` runs a process for each role. `standalone` runs one process with all roles, on a single peer.",
     ),
-  ports: ports.prefault({}).describe("Ports that replace single default ones."),
+  ports: ports.prefault({}).describe("Overrides for individual default ports."),
   dataRoot: directory
     .default(DEFAULT_DATA_ROOT)
     .describe("Absolute path of the directory that holds all data, on every VM."),
@@ -195,7 +197,7 @@ export const settings = z.strictObject({
   etcdQuotaMb: whole(64, 8192)
     .default(4096)
     .describe(
-      "Size limit of etcd's database in MiB, from 64 to 8192. When it is reached, etcd refuses writes and Milvus stands still: see docs/guides/rescue.md.",
+      "Size limit of etcd's database in MiB, from 64 to 8192. When it is reached, etcd rejects writes and Milvus stalls: see docs/guides/rescue.md.",
     ),
   loadBalancing: oneOf(["local", "spread"])
     .default("local")
@@ -227,5 +229,5 @@ export const clusterSettings = settings.extend({
   registry: optional(registry, "each image comes from the registry where its project publishes it"),
   images: ownImages
     .prefault({})
-    .describe("Full image references that replace single default images: see docs/guides/images.md."),
+    .describe("Full image references that override individual default images: see docs/guides/images.md."),
 });

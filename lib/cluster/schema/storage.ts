@@ -7,8 +7,8 @@ import { directory, port } from "./settings";
 export const peerName = z.string().regex(/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/, "must be a DNS label");
 
 export const certificate = (of: string): z.ZodOptional<z.ZodString> =>
-  optional(checked(z.string().max(LIMITS.caPem), checkCertificate), "a public authority").describe(
-    `Certificate of the authority that signed ${of}, PEM.`,
+  optional(checked(z.string().max(LIMITS.caPem), checkCertificate), "a public CA").describe(
+    `Certificate of the CA that signed ${of}, PEM.`,
   );
 
 /** Properties of every object store outside the cluster. */
@@ -29,7 +29,7 @@ const address = { host: z.string().min(1), port, tls: z.boolean() };
 /** Drives of a MinIO pool. */
 export const drives = z.strictObject({
   drivesPerPeer: optional(z.number(), "the number of `mountPoints`; one of the two is required").describe(
-    "Drives of MinIO on each peer. Without `mountPoints`, each is a directory in `dataRoot`. Can't be changed later.",
+    "MinIO drives on each peer. Without `mountPoints`, each is a directory in `dataRoot`. Can't be changed later.",
   ),
   mountPoints: optional(z.array(z.string()), "none, drives are directories in `dataRoot`").describe(
     "Mount points of disks for MinIO alone, the same on every peer of the pool, e.g. `/mnt/disk1`. A file system must be mounted on each; MinIO uses the folder `milvus-onprem` in it.",

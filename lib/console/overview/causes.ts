@@ -19,7 +19,7 @@ export function verdictOf({ health, service, virtualIp }: StatusReply): string {
 /** Likely causes before their symptoms. */
 export function causesOf(status: StatusReply, pulsarHost: string | undefined): string[] {
   const { health, peers, brokenLinks = [], outOfService: out, virtualIp, paused, waitingFor } = status;
-  if (health === "stopped") return ["Somebody has stopped it. To start it, run milvus-onprem start"];
+  if (health === "stopped") return ["An operator has stopped it. To start it, run milvus-onprem start"];
   const names = (has: (peer: PeerStatus) => unknown): string[] => peers.filter(has).map(({ name }) => name);
   const lost = names((peer) => !peer.reachable);
   const failing = names(({ service }) => service && !(service.reads.ok && service.writes.ok));
@@ -30,7 +30,7 @@ export function causesOf(status: StatusReply, pulsarHost: string | undefined): s
     lost.length > 0 && `${fewOf(lost)} ${lost.length === 1 ? "is" : "are"} unreachable`,
     pulsarHost && lost.includes(pulsarHost) && `${pulsarHost} runs the only Pulsar broker`,
     ...brokenLinks.map(linkText),
-    out && `${out.peer} is out of service until its links are good again`,
+    out && `${out.peer} is out of service until its links recover`,
     ...each(({ disks = [] }) => disks.filter(({ state }) => state !== "ok").map(diskText)),
     health !== "unformed" &&
       !status.leader &&

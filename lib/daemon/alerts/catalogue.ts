@@ -15,7 +15,7 @@ const HAS_SPACE: Resolution = [
 ];
 
 const scheduledSummary = (what: Scheduled) => (of: Record<string, string>) =>
-  of[what] ? `the scheduled ${what} ${of[what]} was made` : `${what}s are no longer scheduled`;
+  of[what] ? `the scheduled ${what} ${of[what]} has succeeded` : `${what}s are no longer scheduled`;
 
 /** How each lasting alert ends. */
 export const RESOLUTIONS: Partial<Record<AlertName, Resolution>> = {
@@ -101,7 +101,7 @@ export function outOfService(node: string, reason: string): Alert {
     name: "OUT_OF_SERVICE_ALERT",
     severity: "critical",
     fields: { node, reason },
-    summary: `${node} is out of service until its links are good again: ${reason}`,
+    summary: `${node} is out of service until its links recover: ${reason}`,
   };
 }
 
@@ -152,7 +152,7 @@ export function peerDown({ name, address }: PeerAddress, ticks: number, downMs: 
     name: "PEER_DOWN_ALERT",
     severity: "critical",
     fields: { node: name, ip: address, ticks, down_for: seconds(downMs) },
-    summary: `${name} (${address}) has not answered for ${seconds(downMs)}`,
+    summary: `${name} (${address}) has been unreachable for ${seconds(downMs)}`,
     sinceMs: downMs,
   };
 }
@@ -192,7 +192,7 @@ export function pulsarDown(node: string, downMs: number): Alert {
     name: "PULSAR_DOWN_ALERT",
     severity: "critical",
     fields: { node, component: "pulsar", down_for: seconds(downMs) },
-    summary: `Pulsar on ${node} has not answered for ${seconds(downMs)}: writes wait, and so do all reads that aren't eventually consistent`,
+    summary: `Pulsar on ${node} has been unreachable for ${seconds(downMs)}: writes wait, and so do all reads that aren't eventually consistent`,
     sinceMs: downMs,
   };
 }
@@ -213,7 +213,7 @@ export function etcdFull(node: string): Alert {
     name: "ETCD_FULL_ALERT",
     severity: "critical",
     fields: { node, component: "etcd" },
-    summary: `etcd on ${node} has reached its quota (alarm NOSPACE), so Milvus stands still. To make room, run: milvus-onprem rescue nospace`,
+    summary: `etcd on ${node} has reached its quota (alarm NOSPACE), so Milvus stalls. To free space, run: milvus-onprem rescue nospace`,
   };
 }
 
@@ -242,7 +242,7 @@ export function restartLoop(failure: Failure, restarts: number, windowMs: number
     name: "COMPONENT_RESTART_LOOP",
     severity: "critical",
     fields: { node, component, restarts, window: seconds(windowMs), action: "retrying", reason },
-    summary: `${restarts} restarts did not help ${component} on ${node}, so the next ones come less and less often: ${reason}`,
+    summary: `${restarts} restarts did not help ${component} on ${node}, so further restarts back off: ${reason}`,
   };
 }
 
@@ -256,7 +256,7 @@ export function recordForged(node: string, name: string, revision: string): Aler
     name: "RECORD_FORGED_ALERT",
     severity: "critical",
     fields: { node, key, revision },
-    summary: `${key} in etcd is ignored, because no daemon has written it. If it wasn't you, somebody may control Milvus: see docs/guides/alerts.md`,
+    summary: `${key} in etcd is ignored, because no daemon has written it. If it wasn't you, an attacker may control Milvus: see docs/guides/alerts.md`,
   };
 }
 
@@ -282,7 +282,7 @@ export function scheduledLate(what: Scheduled, o: { lastGoodAt?: string; sinceMs
     name: SCHEDULED[what],
     severity: "critical",
     fields: { problem: "late", last_good: lastGoodAt, late_for: seconds(sinceMs) },
-    summary: `two scheduled ${what}s in a row were not made; last good one: ${lastGoodAt}`,
+    summary: `two scheduled ${what}s in a row were missed; last successful one: ${lastGoodAt}`,
     sinceMs,
   };
 }

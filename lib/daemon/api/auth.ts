@@ -36,7 +36,7 @@ export async function refusalOf(
 }
 
 const WHAT_TO_SEND = {
-  peer: "only the cluster's own daemons may ask this: present a peer's certificate",
+  peer: "only the cluster's own daemons may call this route: present a peer's certificate",
   member: "send the cluster's bearer token, or present a peer's certificate",
 } as const;
 

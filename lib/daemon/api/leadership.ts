@@ -23,7 +23,7 @@ export async function sendToLeader(
   // This peer may have been elected meanwhile.
   if (leadership.leads()) return undefined;
   if (address === undefined) {
-    const detail = "nobody leads right now: no quorum of etcd, or an election is under way; try again";
+    const detail = "there is no leader right now: no etcd quorum, or an election is in progress; try again";
     return sendProblem(reply, problem(503, detail, request.id), RETRY_SECONDS);
   }
   const location = `https://${address}${request.raw.url ?? "/"}`;

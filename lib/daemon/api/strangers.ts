@@ -42,7 +42,7 @@ export class Strangers {
     this.limitTime(request, reply);
     const wait = await this.refusals.count(request.ip);
     if (wait === undefined) return sendProblem(reply, problem(401, why, request.id));
-    return tooMany("refused requests", why, wait, request, reply);
+    return tooMany("rejected requests", why, wait, request, reply);
   }
 
   /** Refuses a request for an open route if there are too many; else returns undefined. */

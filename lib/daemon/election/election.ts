@@ -77,7 +77,7 @@ export class Election {
    */
   async stepDown(): Promise<void> {
     const { held } = this;
-    if (!held?.holds(this.now())) throw new NotLeader("this peer does not lead: it cannot step down");
+    if (!held?.holds(this.now())) throw new NotLeader("this peer is not the leader: it cannot step down");
     this.sitsOut = true;
     this.steppedDownMs = this.now();
     held.resign.abort();
@@ -156,7 +156,7 @@ export class Election {
   private async lead(held: Leadership): Promise<void> {
     const { candidate } = this.options;
     this.held = held;
-    this.options.onChange?.(`${candidate} leads in term ${held.term}`);
+    this.options.onChange?.(`${candidate} is the leader in term ${held.term}`);
     const { signal } = held.resign;
     try {
       while (held.holds(this.now())) {
@@ -165,7 +165,7 @@ export class Election {
       }
     } finally {
       this.held = undefined;
-      this.options.onChange?.(`${candidate} no longer leads (term ${held.term})`);
+      this.options.onChange?.(`${candidate} is no longer the leader (term ${held.term})`);
       await this.revoke(held.lease);
       held.end();
     }

@@ -42,7 +42,9 @@ export class NewestLeads extends PeriodicTask<NewestLeadsOptions> {
     const daemon = daemonOf(peer);
     const { version } = await daemon.version();
     if (compareVersions(own, version) <= 0) return void (this.settled = term);
-    log.info(`${peer.name} leads with release ${version}, this is ${own}: it is asked to hand over`);
+    log.info(
+      `${peer.name} is the leader with release ${version}, this is ${own}: requesting a leadership transfer`,
+    );
     await daemon.stepDown();
   }
 }

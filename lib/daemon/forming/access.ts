@@ -62,7 +62,7 @@ export const credentials: StepExecutor = {
     const found = await passwordState(ctx);
     if (found === "unknown")
       throw new Error(
-        "the proxy refuses both the generated password and the default one: " +
+        "the proxy rejects both the generated password and the default one: " +
           "does the data directory hold the data of a cluster with other credentials?",
       );
     if (found === "any")

@@ -15,7 +15,8 @@ export const commit: StepExecutor = {
   run: async (ctx) => {
     const before = await committed(ctx);
     const term = ctx.adapters.term();
-    if (term === undefined) throw new Error("this peer no longer leads: the next leader records the spec");
+    if (term === undefined)
+      throw new Error("this peer is no longer the leader: the next leader records the spec");
     const { leader, spec } = keys(ctx.identity.clusterId);
     const generation = (before?.value.generation ?? 0) + 1;
     const value: CommittedSpec = { generation, digest: ctx.specDigest, spec: ctx.spec };

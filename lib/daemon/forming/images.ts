@@ -100,8 +100,8 @@ async function pullOnce(
     adapters.imageCopies.coming(reference, at);
     tell(at);
   };
-  adapters.imageCopies.coming(reference, "asking the registry");
-  tell("asking the registry");
+  adapters.imageCopies.coming(reference, "querying the registry");
+  tell("querying the registry");
   try {
     await stall.watch(signal, (either) =>
       adapters.docker.images.pull(

@@ -31,7 +31,7 @@ export const outside = waitStep({
   deadlineMs: 60_000,
   missing: async (ctx) => {
     const endpoints = outsideEndpoints(ctx.spec);
-    return (await tally("services answer", endpoints, (one) => problemOf(ctx, one))) ?? targetProblem(ctx);
+    return (await tally("services respond", endpoints, (one) => problemOf(ctx, one))) ?? targetProblem(ctx);
   },
 });
 
@@ -43,7 +43,7 @@ async function problemOf(
     (await connectTcp(host, port, CONNECT_MS)).destroy();
     return undefined;
   } catch (error) {
-    return `${name} does not answer ${identity.name}: ${messageOf(error)}`;
+    return `${name} does not respond to ${identity.name}: ${messageOf(error)}`;
   }
 }
 
@@ -57,7 +57,7 @@ async function targetProblem(ctx: StepContext): Promise<string | undefined> {
     return mayDiffer(spec) ? await otherShare(ctx, target) : undefined;
   } catch (error) {
     signal.throwIfAborted();
-    return `the backups' target refuses ${identity.name}: ${messageOf(error)}`;
+    return `the backups' target rejects ${identity.name}: ${messageOf(error)}`;
   }
 }
 

@@ -68,7 +68,7 @@ export const etcd = waitStep({
   what: "etcd",
   deadlineMs: 180_000,
   services: () => ["etcd"],
-  missing: (ctx) => tally("members answer", etcdPeers(ctx.spec), (peer) => memberProblem(ctx, peer)),
+  missing: (ctx) => tally("members respond", etcdPeers(ctx.spec), (peer) => memberProblem(ctx, peer)),
 });
 
 function memberProblem({ adapters, spec }: StepContext, peer: PeerAddress): Promise<string | undefined> {

@@ -42,9 +42,9 @@ export class TokenInForce {
   /** Reads what the daemons have agreed on, before anybody is let in. Uses the file if etcd doesn't answer in time. */
   async learn(records: Pick<Records, "read">, ms: number = LEARN_MS): Promise<void> {
     try {
-      await this.see(await within(ms, "the token in force", records.read()));
+      await this.see(await within(ms, "the current token", records.read()));
     } catch (error) {
-      this.options.onChange(`uses the token of its identity file until etcd answers: ${messageOf(error)}`);
+      this.options.onChange(`uses the token of its identity file until etcd responds: ${messageOf(error)}`);
     }
   }
 

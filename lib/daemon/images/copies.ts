@@ -169,7 +169,7 @@ class Search {
     const [free, needed] = await Promise.all([archives.freeBytes(), archives.bytesToLoad(bytes)]);
     if (free >= needed) return;
     throw new Error(
-      `no room to copy ${this.reference} from ${name}: ${bytesText(needed)} are needed on Docker's disk, ${bytesText(free)} are free`,
+      `not enough disk space to copy ${this.reference} from ${name}: ${bytesText(needed)} are needed on Docker's disk, ${bytesText(free)} are free`,
     );
   }
 }

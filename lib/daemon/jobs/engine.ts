@@ -245,7 +245,7 @@ export class JobEngine {
 
   private leading(): void {
     if (this.options.term() === undefined)
-      throw new NotLeader(`${this.options.peer} does not lead: ask the leader`);
+      throw new NotLeader(`${this.options.peer} is not the leader: send the request to the leader`);
   }
 
   /** Throws Conflict if this release can't read the current spec, instead of using an older one. */

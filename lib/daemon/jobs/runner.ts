@@ -230,7 +230,7 @@ export class Runner {
       return (await step.isDone?.(ctx)) ?? false;
     } catch (error) {
       if (this.stop.signal.aborted || this.isLeft(error)) throw error;
-      this.append(`${step.title}: can't find out whether it is done: ${messageOf(error)}`, "warn");
+      this.append(`${step.title}: can't determine whether it is done: ${messageOf(error)}`, "warn");
       return false;
     }
   }

@@ -134,7 +134,7 @@ export class Bootstrap {
       const { holder } = found;
       if ((await this.problemOf(holder)) === undefined)
         throw new Conflict(
-          `"${holder.name}" at ${holder.address} has already joined with another key, and its daemon answers; ` +
+          `"${holder.name}" at ${holder.address} has already joined with another key, and its daemon responds; ` +
             "continue there with --resume, or tear it down first (milvus-onprem teardown)",
         );
       // The same VM was set up again.

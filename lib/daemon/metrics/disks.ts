@@ -14,11 +14,11 @@ export function disks(series: Series, { disks = [], lostDrives = [] }: Facts): v
   };
   gauge("size_bytes", "Size of a disk that holds data of this peer.", (d) => d.totalBytes);
   gauge("free_bytes", "Free space on it.", (d) => d.freeBytes);
-  gauge("inodes", "How many files it can hold, if that is limited.", (d) => d.inodes);
-  gauge("free_inodes", "How many more it can hold.", (d) => d.freeInodes);
+  gauge("inodes", "Total inodes of the disk, if limited.", (d) => d.inodes);
+  gauge("free_inodes", "Free inodes of the disk.", (d) => d.freeInodes);
   gauge(
     "full_timestamp_seconds",
-    "When it will be full at the current rate, in seconds since 1970.",
+    "When it will be full at the current rate, in seconds since the Unix epoch.",
     ({ fullAt }) => (fullAt === undefined ? undefined : Date.parse(fullAt) / 1000),
   );
   series.gauge(

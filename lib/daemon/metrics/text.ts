@@ -32,17 +32,17 @@ function control(series: Series, { version, node, leads, term, stopped, peers, c
   series.one(`${PREFIX}leader_term`, "Term of the current leader; grows with each change.", term);
   series.one(
     `${PREFIX}cluster_stopped`,
-    "1 while somebody has stopped the cluster, else 0.",
+    "1 while the cluster is stopped by an operator, else 0.",
     stopped === undefined ? undefined : Number(stopped),
   );
   series.gauge(
     `${PREFIX}peer_up`,
-    "Whether the daemon of a peer answers this one.",
+    "Whether the daemon of a peer is reachable from this one.",
     peers.map(({ name, reachable }) => [{ peer: name }, Number(reachable)]),
   );
   series.gauge(
     `${PREFIX}certificate_expiry_timestamp_seconds`,
-    "When a certificate of this peer ends, in seconds since 1970.",
+    "When a certificate of this peer expires, in seconds since the Unix epoch.",
     certificates.map(({ name, notAfter }) => [{ certificate: name }, notAfter]),
   );
 }
@@ -62,7 +62,7 @@ function service(series: Series, { service, hasVirtualIp, probeSeconds }: Facts)
   );
   series.gauge(
     `${PREFIX}service_last_success_timestamp_seconds`,
-    "When reading, or writing, through the load balancer of this peer last worked, in seconds since 1970.",
+    "When reading, or writing, through the load balancer of this peer last worked, in seconds since the Unix epoch.",
     operations.flatMap(([operation, { worked, since }]) =>
       worked ? [[{ operation }, Date.parse(since) / 1000] as const] : [],
     ),
@@ -135,7 +135,7 @@ function jobs(series: Series, facts: Facts): void {
   );
   series.gauge(
     `${PREFIX}job_last_success_timestamp_seconds`,
-    "When the last job of a type succeeded, in seconds since 1970.",
+    "When the last job of a type succeeded, in seconds since the Unix epoch.",
     last.flatMap(({ type, succeededAt }) =>
       succeededAt === undefined ? [] : [[{ type }, succeededAt] as const],
     ),
@@ -144,8 +144,8 @@ function jobs(series: Series, facts: Facts): void {
 
 function etcd(series: Series, { etcd }: Facts): void {
   const answers = etcd && Number(etcd.readSeconds !== undefined);
-  series.one(`${PREFIX}etcd_up`, "Whether etcd answers a read with quorum.", answers);
-  series.one(`${PREFIX}etcd_read_seconds`, "How long a read with quorum took.", etcd?.readSeconds);
+  series.one(`${PREFIX}etcd_up`, "Whether etcd serves a quorum read.", answers);
+  series.one(`${PREFIX}etcd_read_seconds`, "Latency of a quorum read.", etcd?.readSeconds);
   series.one(
     `${PREFIX}etcd_db_size_bytes`,
     "Database of this peer's etcd member on disk.",

@@ -87,7 +87,7 @@ export class RescueMember {
     }
     this.options.turn.cancel?.abort(new Error(`${run} has replaced this run`));
     Object.assign(this.options.turn, { run, cancel: new AbortController() });
-    this.ctx.holds.set("rescue", "*", "etcd is being formed again", HOLD_MS);
+    this.ctx.holds.set("rescue", "*", "etcd is being rebuilt", HOLD_MS);
     const services = await this.services();
     await Promise.all(
       services

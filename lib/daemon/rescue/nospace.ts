@@ -40,7 +40,7 @@ export async function freeSpace(o: NospaceOptions & { force: boolean; say: Say }
   refuseNeedless(before, o.force);
   const compactedTo = await o.admin.compact().catch((error: unknown) => {
     throw new Unavailable(
-      `etcd cannot be compacted: ${messageOf(error)}; if a majority of its members is lost for good, run ` +
+      `etcd cannot be compacted: ${messageOf(error)}; if a majority of its members is permanently lost, run ` +
         "milvus-onprem rescue etcd-quorum",
     );
   });
@@ -81,7 +81,7 @@ export function adviceFor(
 function refuseNeedless({ raisedBy, cluster }: NospaceReport, force: boolean): void {
   if (raisedBy.length > 0 || force) return;
   throw new Conflict(
-    `etcd of "${cluster}" has room: no member has raised the alarm NOSPACE; --force compacts and defragments anyway`,
+    `etcd of "${cluster}" has free space: no member has raised the alarm NOSPACE; --force compacts and defragments anyway`,
   );
 }
 

@@ -81,7 +81,7 @@ function refusalOf(found: Found, o: PlanOptions, source: RescueSource | undefine
   if (!source && o.from !== undefined)
     return `"${o.from}" is neither a peer with etcd data nor a complete snapshot: ${choices(peers)}`;
   if (!source)
-    return `no peer of "${cluster}" that answers has readable etcd data or a snapshot: copy a snapshot to backups/etcd on one of them first`;
+    return `no reachable peer of "${cluster}" has readable etcd data or a snapshot: copy a snapshot to backups/etcd on one of them first`;
   return refusalBySilence(silent, o.without ?? []);
 }
 
@@ -120,7 +120,7 @@ function refusalByQuorum({ peers }: Found, rejoin: boolean): string | undefined 
     return rejoin ? "etcd has no majority that a peer could join: leave out --rejoin" : undefined;
   if (rejoin)
     return out.length === 0 && !isInterrupted(peers)
-      ? `all peers that answer are part of etcd (${names(majority)})`
+      ? `all reachable peers are part of etcd (${names(majority)})`
       : undefined;
   const others =
     out.length > 0 ? `; if etcd doesn't recover on ${out.join(", ")}, add it again with --rejoin` : "";
@@ -133,11 +133,11 @@ function refusalBySilence(silent: readonly SilentPeer[], without: readonly strin
   if (missing.length > 0) {
     const all = silent.map((s) => s.peer).join(",");
     const why = missing.map((s) => s.error).join("; ");
-    return `${all} would be left out: ${why}. Bring it back first. If it is switched off or gone for good, use --without ${all}`;
+    return `${all} would be left out: ${why}. Bring it back first. If it is switched off or permanently gone, use --without ${all}`;
   }
   const answering = without.filter((peer) => !silent.some((s) => s.peer === peer));
   return answering.length > 0
-    ? `${answering.join(", ")} answers, or is not a peer, so it can't be left out: remove it from --without`
+    ? `${answering.join(", ")} is reachable, or is not a peer, so it can't be left out: remove it from --without`
     : undefined;
 }
 
@@ -150,7 +150,7 @@ function warningsFor(source: RescueSource, found: Found, o: PlanOptions): string
       ? `everything that was written to etcd after ${timeOf(source.file!)} is lost: collections, users, and the cluster's own records; ` +
         "the vectors of these collections stay in the object store"
       : hasAllWrites
-        ? "etcd doesn't answer for some seconds; nothing is lost"
+        ? "etcd is unavailable for a few seconds; nothing is lost"
         : `the last writes before etcd lost its majority are lost if they had not reached ${source.peer}`;
   const unreadable = peers
     .filter((p) => p.problem)
@@ -160,7 +160,7 @@ function warningsFor(source: RescueSource, found: Found, o: PlanOptions): string
     lost,
     ...(mayGoBack(found, o) ? rowWarnings(source, found) : []),
     ...(specRevision > source.revision ? [OLDER_SPEC] : []),
-    "Milvus is stopped on all peers that answer, and started again at the end",
+    "Milvus is stopped on all reachable peers, and started again at the end",
     ...unreadable,
     ...(out.length > 0
       ? [

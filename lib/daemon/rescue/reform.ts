@@ -30,7 +30,7 @@ export async function reform(work: ReformWork): Promise<ReformResult> {
   const { source, copy } = await undoing(work, async () => {
     const frozen = await freeze(work);
     const source = await chosen(work, frozen);
-    work.say(`forming etcd again from ${describe(source)}`);
+    work.say(`rebuilding etcd from ${describe(source)}`);
     const copy = await copyOf(work, source);
     const holder = source.peer;
     await all(
@@ -93,7 +93,7 @@ async function chosen({ request }: ReformWork, peers: readonly PeerEvidence[]): 
     throw new Error(`can't read all data of the majority: ${unread.join("; ")}`);
   const source = sourceOf(candidates, request.from);
   if (source) return source;
-  throw new Error(`there is no data to form etcd from: ${unread.join("; ") || "no peer has any"}`);
+  throw new Error(`there is no data to rebuild etcd from: ${unread.join("; ") || "no peer has any"}`);
 }
 
 async function copyOf({ step, run, peers }: ReformWork, source: RescueSource): Promise<Copy> {

@@ -120,7 +120,7 @@ async function askPeer(view: ClusterView, peer: PeerAddress): Promise<PeerStatus
         address,
         reachable: false,
         components: [],
-        error: `another peer answers at ${address}`,
+        error: `another peer responds at ${address}`,
       }
     );
   } catch (error) {

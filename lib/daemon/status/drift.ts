@@ -39,7 +39,7 @@ export async function clusterDrift(view: DriftView, localOnly: boolean): Promise
 async function answer(view: DriftView, peer: PeerAddress): Promise<Drift[] | { reason: string }> {
   const { name } = peer;
   try {
-    if (name === view.identity.name) return await within(ASK_MS, `look of ${name}`, view.local());
+    if (name === view.identity.name) return await within(ASK_MS, `status of ${name}`, view.local());
     const { generation, found, missing } = await within(ASK_MS, `daemon of ${name}`, view.ask(peer));
     if (generation === view.generation) return missing[0] ?? found;
     return { reason: `it uses generation ${generation} of the spec, not ${view.generation}` };

@@ -60,7 +60,7 @@ export async function localStatus(view: LocalView): Promise<PeerStatus> {
   try {
     return { ...base, components: await components(view, state.spec, view.adapters) };
   } catch (error) {
-    return { ...base, components: [], error: `Docker does not answer: ${(error as Error).message}` };
+    return { ...base, components: [], error: `Docker does not respond: ${(error as Error).message}` };
   }
 }
 
@@ -130,14 +130,14 @@ const PROBES: Readonly<Record<string, Probe>> = {
   minio: async ({ identity, drives }, spec, { http }) => {
     const url = `https://${hostPort(identity.address, spec.ports.minio)}/minio/health/live`;
     const { status } = await http.get(url, PROBE_MS);
-    if (status !== 200) throw new Error(`MinIO answers ${status}`);
+    if (status !== 200) throw new Error(`MinIO returned ${status}`);
     return drives && `${drives.drivesOnline}/${drives.drives} drives`;
   },
   pulsar: async (_view, spec, { http }) => {
     // Without a token, a running broker answers 401. The container's own health check has a token and checks more.
     const { status } = await http.get(pulsarHealthUrl(spec), PROBE_MS);
-    if (status !== 200 && status !== 401) throw new Error(`the broker answers ${status}`);
-    return "broker answers";
+    if (status !== 200 && status !== 401) throw new Error(`the broker returned ${status}`);
+    return "broker responds";
   },
   coord: async (view, spec, adapters) => {
     await roleAnswers("coord")(view, spec, adapters);
@@ -156,10 +156,10 @@ function coordinators(sessions: Sessions, spec: ClusterSpec, address: string): s
 function roleAnswers(name: string): Probe {
   return async (_view, spec, { http }) => {
     const role = roleOf(spec, name);
-    if (!role) throw new Error(`${name} is not asked for its health`);
+    if (!role) throw new Error(`${name} has no health check`);
     const port = spec.ports.milvusMetricsBase + role.metricsIndex;
     const { status } = await http.get(`http://127.0.0.1:${port}/healthz`, PROBE_MS);
-    if (status !== 200) throw new Error(`/healthz answers ${status}`);
+    if (status !== 200) throw new Error(`/healthz returned ${status}`);
     return undefined;
   };
 }

@@ -12,7 +12,7 @@ export function ownHealth(
   // Until the cluster is formed, etcd may be down.
   if (state === "member" && trouble) {
     const seconds = Math.round(trouble.sinceMs / 1000);
-    return degraded(`etcd has not answered for ${seconds} s: ${trouble.reason}`);
+    return degraded(`etcd has not responded for ${seconds} s: ${trouble.reason}`);
   }
   return { status: "ok", state };
 }

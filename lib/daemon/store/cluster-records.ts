@@ -104,7 +104,7 @@ export class ClusterRecords implements Records {
 
   async commit(changes: readonly RecordChange[]): Promise<string> {
     const term = this.options.term();
-    if (term === undefined) throw new NotLeader("this peer does not lead");
+    if (term === undefined) throw new NotLeader("this peer is not the leader");
     const { leader } = this.options.keys;
     const revision = await this.written(this.options.store.commit(changes.map(asText), { leader, term }));
     if (revision === undefined) throw await this.refusal(term, changes);
@@ -160,11 +160,13 @@ export class ClusterRecords implements Records {
   private async refusal(term: string, changes: readonly RecordChange[]): Promise<Error> {
     const holder = await this.quorum(this.options.store.get(this.options.keys.leader));
     if (holder?.createRevision !== term) {
-      const now = holder ? `${holder.value} leads in term ${holder.createRevision}` : "nobody leads now";
+      const now = holder
+        ? `${holder.value} is the leader in term ${holder.createRevision}`
+        : "there is no leader now";
       return new NotLeader(`term ${term} has ended: ${now}; nothing was written`);
     }
     const keys = changes.map((c) => c.key).join(", ");
-    return new Changed(`somebody has changed ${keys} meanwhile; nothing was written`);
+    return new Changed(`another writer has changed ${keys} concurrently; nothing was written`);
   }
 
   private async caughtUp(revision: string): Promise<void> {

@@ -29,7 +29,7 @@ export class QuorumProbe extends PeriodicTask<QuorumProbeOptions> {
       return this.missed(messageOf(error));
     }
     const silent = Math.round((sentMs - this.heardMs) / 1000);
-    if (this.hasAnswered && this.failing) this.options.onChange(`etcd answers again, after ${silent} s`);
+    if (this.hasAnswered && this.failing) this.options.onChange(`etcd responds again, after ${silent} s`);
     this.heardMs = sentMs;
     this.hasAnswered = true;
     this.failing = undefined;
@@ -38,9 +38,9 @@ export class QuorumProbe extends PeriodicTask<QuorumProbeOptions> {
   private missed(message: string): void {
     // If a member is up but has no majority, reads time out, or it says that there is no leader.
     const hasNoQuorum = /deadline|timed out|no leader|leader changed/i.test(message);
-    const reason = hasNoQuorum ? "no quorum, or no way to it" : "no member answers";
+    const reason = hasNoQuorum ? "quorum lost or unreachable" : "no member responds";
     if (this.hasAnswered && !this.failing)
-      this.options.onChange(`etcd does not answer (${reason}): ${message}`);
+      this.options.onChange(`etcd does not respond (${reason}): ${message}`);
     this.failing = reason;
   }
 }

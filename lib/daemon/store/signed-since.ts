@@ -81,7 +81,9 @@ export class SignedSince extends PeriodicTask<SignedSinceOptions> implements Rec
     try {
       await this.learn();
     } catch (error) {
-      this.options.log.warn(`can't find out yet whether all daemons sign their records: ${messageOf(error)}`);
+      this.options.log.warn(
+        `can't determine yet whether all daemons sign their records: ${messageOf(error)}`,
+      );
     }
   }
 

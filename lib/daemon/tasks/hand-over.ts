@@ -120,6 +120,6 @@ function callsTo({ adapters }: Context, api: string): Call {
       body: form && new URLSearchParams(form).toString(),
     });
     if (status === 200) return body;
-    throw new Error(`${new URL(api).host} answers ${status} to ${API}${path}: ${body.slice(0, 200)}`);
+    throw new Error(`${new URL(api).host} returned ${status} to ${API}${path}: ${body.slice(0, 200)}`);
   };
 }

@@ -61,7 +61,7 @@ export async function textOf(response: IncomingMessage): Promise<string> {
   response.setEncoding("utf8");
   for await (const chunk of response as AsyncIterable<string>) {
     text += chunk;
-    if (text.length > TEXT_LIMIT) throw new Error(`the answer is longer than ${TEXT_LIMIT >> 20} MiB`);
+    if (text.length > TEXT_LIMIT) throw new Error(`the response is longer than ${TEXT_LIMIT >> 20} MiB`);
   }
   return text;
 }
@@ -99,7 +99,7 @@ function problemIn(status: number, text: string): string {
   try {
     return (JSON.parse(text) as ProblemReply).detail;
   } catch {
-    return `it answered ${status} without a reason; does another program listen on its daemon's port?`;
+    return `it returned ${status} without a reason; does another program listen on its daemon's port?`;
   }
 }
 
@@ -113,7 +113,7 @@ function watchPeer({ peer, port, tls }: DaemonAddress, onLost: (reason: Error) =
     stop();
     onLost(reason);
   };
-  const silent = `nothing answers at ${hostPort(address, port)}; check that the VM is up and has its network`;
+  const silent = `nothing responds at ${hostPort(address, port)}; check that the VM is up and has its network`;
   const vm: Keepalive = new Keepalive({
     ...VM_CHECK,
     ask: () => void isUp(address, port).then((yes) => yes && vm.heard()),

@@ -36,7 +36,7 @@ export class RemoteTasks implements PeerTasks {
     const { identity, term: current } = this.options;
     const term = current();
     if (term === undefined)
-      throw new NotLeader(`${identity.name} no longer leads: the next leader continues`);
+      throw new NotLeader(`${identity.name} is no longer the leader: the next leader continues`);
     return limited(`${peer}: ${task.name}`, deadlineMs, signal, (both) =>
       peer === identity.name
         ? this.here(task, params, term, both)

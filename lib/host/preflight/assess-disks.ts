@@ -132,7 +132,7 @@ const ADVISED_FILESYSTEMS = ["xfs", "ext4"];
 
 function driveFilesystem(path: string, { disk }: MountFacts): Finding[] {
   if (disk === undefined || ADVISED_FILESYSTEMS.includes(disk.filesystem)) return [];
-  const why = `${path} is ${disk.filesystem}, MinIO asks for XFS on local drives`;
+  const why = `${path} is ${disk.filesystem}, MinIO recommends XFS on local drives`;
   const fix = "Format the drive with xfs or ext4";
   return [warning("mount-kind", "the drive has an unusual file system", why, fix)];
 }

@@ -84,11 +84,10 @@ function security(options: string): Finding[] {
 /** Only a note: we never change an engine that we didn't install. */
 function restarts({ liveRestore }: HostFacts["docker"]): Finding[] {
   if (liveRestore !== false) return [];
-  const why =
-    "live-restore is off, so an upgrade of Docker takes this VM out of service for about half a minute";
+  const why = "live-restore is off, so a Docker upgrade takes this VM out of service for about half a minute";
   const fix =
     'To avoid that, set "live-restore": true in /etc/docker/daemon.json and run systemctl reload docker';
-  return [note("docker-restarts", "a restart of Docker stops all containers", why, fix)];
+  return [note("docker-restarts", "a Docker restart stops all containers", why, fix)];
 }
 
 const SLOW_DRIVERS = ["vfs", "devicemapper", "aufs", "overlay"];

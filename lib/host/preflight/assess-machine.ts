@@ -68,5 +68,5 @@ function dockerDisk({ dataDisk, dockerDisk: disk, docker }: HostFacts): Finding[
   const images = isContainerd ? disk.path : (docker.rootDir ?? disk.path);
   const why = `${gib(disk.freeMb)} free on ${disk.mount}, which holds ${images}; at least ${gib(need.MIN_DOCKER_DISK_MB)} is needed`;
   const fix = `Free some space there (docker system prune), or move ${isContainerd ? "containerd's root" : "Docker's data-root"}`;
-  return [error("docker-disk", "no room for images", why, fix)];
+  return [error("docker-disk", "not enough disk space for images", why, fix)];
 }

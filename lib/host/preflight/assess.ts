@@ -43,7 +43,7 @@ function clock({ clock: { offsetMs, uncertaintyMs, synchronised } }: HostFacts):
   if (certain > MAX_CLOCK_OFFSET_MS) return [error("clock", "the clock is wrong", why, fix)];
   if (certain > ADVISED_CLOCK_OFFSET_MS) return [warning("clock", "the clock is off", why, fix)];
   if (synchronised !== false) return [];
-  return [warning("clock-unsynchronised", "the clock is not synchronised", "timedatectl says so", fix)];
+  return [warning("clock-unsynchronised", "the clock is not synchronised", "reported by timedatectl", fix)];
 }
 
 function address(facts: HostFacts, r: Requirements): Finding[] {
@@ -70,7 +70,7 @@ function ports(facts: HostFacts, r: Requirements): Finding[] {
   if (r.requiredPorts.length === 0) return [];
   if (facts.listeners === undefined) {
     const fix = "Install iproute2, or check yourself that they are free";
-    return [warning("ports-unknown", "cannot tell whether the ports are free", "the VM has no ss", fix)];
+    return [warning("ports-unknown", "cannot determine whether the ports are free", "the VM has no ss", fix)];
   }
   const foreign = facts.listeners.filter((l) => !l.own && r.requiredPorts.includes(l.port));
   const taken = new Map(foreign.map((l) => [l.port, l])); // one finding a port, though it may listen on IPv4 and IPv6
@@ -104,11 +104,11 @@ function reachability(facts: HostFacts, r: Requirements): Finding[] {
     if (result === "unknown") {
       const why = "the VM has no bash or no timeout to try with";
       const fix = "Install bash and coreutils, or check it yourself";
-      return [warning("reachability-unknown", `cannot tell whether ${target} can be reached`, why, fix)];
+      return [warning("reachability-unknown", `cannot determine whether ${target} can be reached`, why, fix)];
     }
     const why =
       result === "timeout"
-        ? "no answer: packets are dropped on the way"
+        ? "no response: packets are dropped in transit"
         : "there is no route to it, or a firewall forbids it";
     const fix =
       "Open the port between the peers in firewalls and security groups, and check that the other VM is up";

@@ -88,6 +88,6 @@ export function writeStep(
     title: `write ${what} on ${peersText(peers, to)}${reload ? ", and reload nginx" : ""}`,
     peers,
     reload,
-    impact: reload ? { ...UNNOTICED, detail: "connections that are open stay open" } : UNNOTICED,
+    impact: reload ? { ...UNNOTICED, detail: "existing connections stay open" } : UNNOTICED,
   });
 }

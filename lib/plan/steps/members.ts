@@ -25,7 +25,11 @@ export function joinEtcdSteps(t: Transition): ChangeStep[] {
   const before = membersBefore(t) - replacedInEtcdSteps(t).length;
   return t.members.joined.map(({ name }, i) => {
     const change = membersChange(before + i, before + i + 1);
-    return onPeer(name, "joinEtcd", `add ${name} to etcd, with a vote once it has caught up: ${change}`);
+    return onPeer(
+      name,
+      "joinEtcd",
+      `add ${name} to etcd as a learner, and promote it once it has caught up: ${change}`,
+    );
   });
 }
 
@@ -33,7 +37,7 @@ export function joinEtcdSteps(t: Transition): ChangeStep[] {
 export function rejoinEtcdSteps({ from, to, drift }: Transition): ChangeStep[] {
   const members = membersText(etcdPeers(to).length);
   return withoutData("etcd", { peers: staying(from, to) }, drift).map(({ name }) => {
-    const title = `give ${name} a new member of etcd, because the data of the old one is gone: ${members}`;
+    const title = `give ${name} a new etcd member, because the data of the old one is gone: ${members}`;
     return onPeer(name, "rejoinEtcd", title);
   });
 }
@@ -47,7 +51,7 @@ export function startSteps({ to, peers }: Transition): ChangeStep[] {
 
 export function dismissSteps(t: Transition): ChangeStep[] {
   return leaving(t).map(({ name }) =>
-    onPeer(name, "dismiss", `let ${name} go: its containers are removed, its data stays on the VM`),
+    onPeer(name, "dismiss", `decommission ${name}: its containers are removed, its data stays on the VM`),
   );
 }
 
@@ -88,7 +92,7 @@ function stopStep(spec: ClusterSpec, peer: string, all: readonly string[]): Chan
   const services = [...new Set(all)].filter((service) => service !== "etcd");
   if (services.length === 0) return [];
   const reason = services.length === 1 ? UNUSED[services[0]!] : undefined;
-  const why = reason ?? "what they serve moves to other peers first";
+  const why = reason ?? "they are drained to other peers first";
   const used = services.filter((service) => UNUSED[service] === undefined);
   const impact = worst(used.map((service) => recreateImpact(spec, service)));
   return [onPeer(peer, "stop", `stop ${services.join(", ")} on ${peer}: ${why}`, { services, impact })];
@@ -128,13 +132,13 @@ export function leaveEtcdSteps(t: Transition): ChangeStep[] {
 }
 
 function leaveEtcdStep({ name, address }: PeerSpec, left: number, who = name): ChangeStep {
-  return onPeer(name, "leaveEtcd", `take ${who} out of etcd: ${membersChange(left + 1, left)}`, {
+  return onPeer(name, "leaveEtcd", `remove ${who} from etcd: ${membersChange(left + 1, left)}`, {
     address,
     impact: {
       reads: "stall",
       writes: "stall",
-      detail: "only where roles of Milvus would know fewer than two members: those restart, one at a time",
+      detail: "only where Milvus roles would know fewer than two members: those restart, one at a time",
     },
-    irreversible: `the member at ${address}: it can join as a new one, without its data of etcd`,
+    irreversible: `the member at ${address}: it can join as a new one, without its etcd data`,
   });
 }

@@ -27,9 +27,9 @@ export function beginPulsarStep(t: Transition): ChangeStep | undefined {
     impact: {
       reads: "stop",
       writes: "stop",
-      detail: "all roles of Milvus restart, some 60 to 120 s, and load their collections again",
+      detail: "all Milvus roles restart, about 60 to 120 s, and load their collections again",
     },
-    irreversible: `what was acknowledged, and was in the Pulsar of ${lost.name} alone`,
+    irreversible: `acknowledged writes that were only in Pulsar on ${lost.name}`,
   });
 }
 
@@ -48,9 +48,9 @@ export function emptyPulsarStep(t: Transition): ChangeStep | undefined {
     impact: {
       reads: "stop",
       writes: "stop",
-      detail: "all roles of Milvus start again, some 60 to 120 s, and load their collections again",
+      detail: "all Milvus roles start again, about 60 to 120 s, and load their collections again",
     },
-    irreversible: "what was acknowledged and not yet flushed, which was in that data alone",
+    irreversible: "acknowledged but unflushed writes, which were only in that data",
   });
 }
 
@@ -65,7 +65,7 @@ export function movePulsarStep(t: Transition): ChangeStep | undefined {
     name: "move pulsar",
     kind: "movePulsar",
     title:
-      `move Pulsar from ${sources.join(" or ")} to ${target}: stop it, copy all that it holds, start it there, ` +
+      `move Pulsar from ${sources.join(" or ")} to ${target}: stop it, copy its data, start it there, ` +
       "and point nginx to it on every peer",
     why: sources.map((source) => `queue.pulsarSingleton.host: ${source} → ${target}`),
     peers: namesOf(t.to.peers),
@@ -75,7 +75,7 @@ export function movePulsarStep(t: Transition): ChangeStep | undefined {
       writes: "stop",
       detail:
         "no write is accepted, and reads that are not eventually consistent wait, while its data is copied and until it is back, " +
-        "some 30 to 120 s more than the copy takes; nothing that was acknowledged is lost",
+        "about 30 to 120 s more than the copy takes; no acknowledged write is lost",
     },
   });
 }

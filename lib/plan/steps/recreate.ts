@@ -118,7 +118,7 @@ export function formerServices({ from, to }: Ends): string[] {
 /** Some lines change the metadata so that older ones can't read it. The first new coordinator does that. */
 function noWayBack({ from, to }: Ends): string | undefined {
   if (!isFinal(from, to)) return undefined;
-  return `the metadata, which ${from.version} can't read any more: the way back is the backup`;
+  return `the metadata, which ${from.version} can't read any more: a rollback requires the backup`;
 }
 
 /** nginx opens and closes ports when it reloads its configuration, so its container stays. */
@@ -145,5 +145,5 @@ function portsImpact({ to }: Ends, services: readonly string[]): Impact {
   const needed = [...namesOf(rolesIn(to)), "pulsar"];
   if (!services.some((service) => needed.includes(service)))
     return recreateImpact(to, services[0] ?? RELOADED);
-  return { reads: "stop", writes: "stop", detail: "all of them restart, some 60 s" };
+  return { reads: "stop", writes: "stop", detail: "all of them restart, about 60 s" };
 }

@@ -15,7 +15,7 @@ export function checkStep(ends: Ends): ChangeStep {
   const others = away === undefined ? "" : ` but ${away}`;
   return stepOf({
     kind: "check",
-    title: `see that every peer${others} and component is healthy, and that reads and writes work`,
+    title: `check that every peer${others} and component is healthy, and that reads and writes work`,
     peers: presentPeers(ends),
   });
 }
@@ -63,7 +63,7 @@ export function backupStep(ends: Ends): ChangeStep | undefined {
     startsOf(ends).some((spec) => spec.images[image] !== to.images[image]);
   const verified = isFinal(from, to) || changesLog({ from, to });
   if (!isNew("milvus") && !isNew("etcd") && !verified) return undefined;
-  const snapshot = `take a snapshot of etcd, to be kept on ${everyone(from)}`;
+  const snapshot = `take an etcd snapshot, to be kept on ${everyone(from)}`;
   const peers = namesOf(from.peers);
   if (!verified && !(to.control.backupBeforeUpgrade && isNew("milvus")))
     return stepOf({ kind: "backup", title: snapshot, peers });

@@ -44,7 +44,7 @@ export function healStep({ from, to, drift, peers: { joined, left } }: Transitio
   const storing = namesOf(minioPeers(to));
   const peers = namesOf([...replaced, ...emptied]).filter((name) => storing.includes(name));
   if (peers.length === 0) return undefined;
-  const title = `have MinIO rebuild what the new drives of ${peersText(peers, to)} lack`;
+  const title = `heal the new MinIO drives of ${peersText(peers, to)}`;
   return stepOf({ kind: "heal", title, peers });
 }
 
@@ -53,7 +53,7 @@ export function allowStep({ from, to }: Ends): ChangeStep | undefined {
   const known = familyOf(from.version).etcdPrefixes;
   const added = familyOf(to.version).etcdPrefixes.filter((prefix) => !known.includes(prefix));
   if (added.length === 0) return undefined;
-  const title = `let Milvus read and write ${added.join(" and ")} in etcd, too`;
+  const title = `grant Milvus read and write access to ${added.join(" and ")} in etcd, too`;
   return stepOf({ kind: "allow", title, peers: namesOf(to.peers) });
 }
 
@@ -61,7 +61,7 @@ export function allowStep({ from, to }: Ends): ChangeStep | undefined {
 export function grantStep(ends: Ends): ChangeStep | undefined {
   const { to } = ends;
   if (!replacesOwnSecrets(ends) || !minioOf(to)) return undefined;
-  const title = "let Milvus' new user into its bucket of MinIO, beside the old one";
+  const title = "grant Milvus' new MinIO user access to its bucket, alongside the old one";
   return stepOf({ kind: "grant", title, peers: namesOf(to.peers) });
 }
 
@@ -70,18 +70,18 @@ export function revokeStep(ends: Ends): ChangeStep | undefined {
   const { to } = ends;
   const { authentication } = to.security;
   const parts = [
-    ...(authentication ? ["give Milvus' root its new password"] : []),
+    ...(authentication ? ["rotate Milvus' root password"] : []),
     ...(minioOf(to) ? ["remove Milvus' old user from MinIO"] : []),
   ];
   if (!replacesOwnSecrets(ends) || parts.length === 0) return undefined;
   const detail =
-    "who is root in Milvus is refused with the old password from then on; other users notice nothing";
+    "root logins to Milvus with the old password are rejected from then on; other users are unaffected";
   return stepOf({
     kind: "revoke",
     title: parts.join(", and "),
     peers: namesOf(to.peers),
     impact: authentication ? { ...UNNOTICED, detail } : UNNOTICED,
-    irreversible: "the old secrets: the next replacement makes new ones",
+    irreversible: "the old secrets: the next rotation generates new ones",
   });
 }
 

@@ -3,7 +3,7 @@
 export function secondsProblem(seconds: number): string | undefined {
   return Number.isInteger(seconds) && seconds >= 1
     ? undefined
-    : `${seconds} is not a whole number of seconds of at least 1`;
+    : `${seconds} is not an integer of seconds of at least 1`;
 }
 
 /** Checks every element of a list, and returns the first problem. */

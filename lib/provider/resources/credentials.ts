@@ -22,21 +22,21 @@ const attributes = {
   }),
   token_generation: number({
     default: 1,
-    description: "Change this number to replace the token. Default: 1.",
+    description: "Change this number to rotate the token. Default: 1.",
   }),
   secrets_generation: number({
     optional: true,
     validate: checkGeneration,
     description:
-      "Change this number, here and in the milvus_cluster, to replace the passwords of Milvus' root and of MinIO's users. Default: 1.",
+      "Change this number, here and in the milvus_cluster, to rotate the passwords of Milvus' root and of MinIO's users. Default: 1.",
   }),
   id: string({ computed: true, keep: true, description: "Id of the cluster." }),
   ca_cert_pem: string({
     computed: true,
     keep: true,
-    description: "Certificate of the cluster's own authority, PEM.",
+    description: "Certificate of the cluster's own CA, PEM.",
   }),
-  ca_key_pem: string({ ...secret, description: "Private key of that authority, PEM." }),
+  ca_key_pem: string({ ...secret, description: "Private key of that CA, PEM." }),
   token: string({ ...secret, description: "Bearer token of the daemons' API." }),
   minio_root_user: string({ ...secret, description: "Name of MinIO's administrator." }),
   minio_root_password: string({ ...secret, description: "Password of MinIO's administrator." }),

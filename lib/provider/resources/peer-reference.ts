@@ -10,7 +10,7 @@ const reference = {
   roles: list("string", {
     optional: true,
     description:
-      'Roles of Milvus that the peer runs: "coord", "proxy", "query", "data", and "index" (up to 2.5) or "streaming" (from 2.6 on). Default: all roles of the version.',
+      'Milvus roles that the peer runs: "coord", "proxy", "query", "data", and "index" (up to 2.5) or "streaming" (from 2.6 on). Default: all roles of the version.',
   }),
   peer_id: string({
     required: true,

@@ -34,7 +34,7 @@ const login = {
   host_key: string({
     optional: true,
     description:
-      "Host key that the server must show: an OpenSSH line (`ssh-ed25519 AAAA…`) or a fingerprint (`SHA256:…`). Default: the key of the first connection, which is recorded in the state.",
+      "Host key that the server must present: an OpenSSH line (`ssh-ed25519 AAAA…`) or a fingerprint (`SHA256:…`). Default: the key of the first connection, which is recorded in the state.",
   }),
 } satisfies Attributes;
 
@@ -48,12 +48,12 @@ const ssh = {
     optional: true,
     sensitive: true,
     description:
-      "The user's password for sudo. It is only sent over standard input. Default: none, sudo must not ask for one.",
+      "The user's password for sudo. It is only sent over standard input. Default: none, sudo must not prompt for one.",
   }),
   timeout_seconds: number({
     optional: true,
     validate: secondsProblem,
-    description: "Seconds to keep trying a VM that doesn't answer: it may still be booting. Default: 120.",
+    description: "Seconds to retry an unreachable VM: it may still be booting. Default: 120.",
   }),
   jump: object(login, {
     optional: true,

@@ -18,12 +18,12 @@ const attributes = {
     computed: true,
     description: '"ok", "degraded", "down", "stopped", "unformed" or "unreachable".',
   }),
-  leader: string({ computed: true, description: "Name of the peer whose daemon leads the others." }),
+  leader: string({ computed: true, description: "Name of the peer whose daemon is the leader." }),
   members: objects(
     {
       name: string({ computed: true, description: "Name of the peer." }),
       address: string({ computed: true, description: "Address of the peer." }),
-      reachable: bool({ computed: true, description: "Whether its daemon answers the others." }),
+      reachable: bool({ computed: true, description: "Whether its daemon is reachable from the others." }),
       state: string({ computed: true, description: '"unjoined", "forming", "member" or "removed".' }),
       daemon_version: string({ computed: true, description: "Version of its daemon." }),
     },
@@ -38,7 +38,7 @@ export const status: DataSource<typeof attributes> = {
   schema: {
     attributes,
     description:
-      'Health of a cluster. If no peer answers, it is "unreachable", with a warning; the plan doesn\'t fail.',
+      'Health of a cluster. If no peer responds, it is "unreachable", with a warning; the plan doesn\'t fail.',
   },
 
   async read({ config, diagnostics, signal }) {
@@ -64,7 +64,7 @@ export const status: DataSource<typeof attributes> = {
       } catch (error) {
         signal.throwIfAborted();
         const reasons = error instanceof AggregateError ? error.errors : [error];
-        diagnostics.warning("No peer could be asked", reasons.map((e: Error) => e.message).join("\n"));
+        diagnostics.warning("No peer could be queried", reasons.map((e: Error) => e.message).join("\n"));
         return { health: "unreachable", leader: null, members: [], json: "{}" };
       }
     });

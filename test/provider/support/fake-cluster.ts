@@ -332,7 +332,8 @@ export class FakeCluster {
       case `GET /jobs/${this.jobs.length}`:
         return [200, this.#job()];
       case `POST /jobs/${this.jobs.length}/cancel`:
-        if (!this.hearsCancel) return [503, { title: "Unavailable", status: 503, detail: "nobody leads" }];
+        if (!this.hearsCancel)
+          return [503, { title: "Unavailable", status: 503, detail: "there is no leader" }];
         this.cancelled.push(String(this.jobs.length));
         return [200, this.#job()];
       case "POST /teardown":

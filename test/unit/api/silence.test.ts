@@ -12,7 +12,7 @@ import { freePort } from "../../support/free-port";
 import { Link } from "../../support/link";
 import { quietApp, TOKEN } from "../daemon/api-support";
 
-const LOST = "peer-1: its daemon cannot be reached: it has not answered for 30 s";
+const LOST = "peer-1: its daemon cannot be reached: it has not responded for 30 s";
 const { pass, stop } = fakeSeconds();
 let link: Link;
 let client: DaemonClient;

@@ -103,7 +103,7 @@ test.each([
   ["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p", "line 1 of it is not an age identity"],
   ["# nothing but a comment\n", "it has no age identity"],
 ])("refuses %j as an identity, and doesn't repeat it in the error", (text, problem) => {
-  expect(checkAgeIdentity(text)).toBe(`${problem}: age-keygen makes one, AGE-SECRET-KEY-1…`);
+  expect(checkAgeIdentity(text)).toBe(`${problem}: age-keygen generates one, AGE-SECRET-KEY-1…`);
 });
 
 test("accepts several identities, and treats them as secrets", () => {

@@ -60,7 +60,7 @@ test("reports the target's error while it waits", async () => {
     abort.abort();
   };
   await expect(outside.run({ ...ctx, detail, signal: abort.signal })).rejects.toThrow("aborted");
-  expect(told[0]).toContain("the backups' target refuses peer-1: write .probe-peer-1: AccessDenied");
+  expect(told[0]).toContain("the backups' target rejects peer-1: write .probe-peer-1: AccessDenied");
 });
 
 test("reports the target's address if nobody answers there", async () => {
@@ -73,5 +73,5 @@ test("reports the target's address if nobody answers there", async () => {
     abort.abort();
   };
   await expect(outside.run({ ...ctx, detail, signal: abort.signal })).rejects.toThrow("aborted");
-  expect(told[0]).toMatch(/the backups' S3 at 127\.0\.0\.1:\d+ does not answer peer-1/);
+  expect(told[0]).toMatch(/the backups' S3 at 127\.0\.0\.1:\d+ does not respond to peer-1/);
 });

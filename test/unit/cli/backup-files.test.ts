@@ -57,7 +57,7 @@ test.each([1, 2])(
       "old",
     );
     const { backups } = there.cluster.options.daemons[0]!.client;
-    const unchecked = { checked: false, warnings: [expect.stringContaining("Make a new backup")] };
+    const unchecked = { checked: false, warnings: [expect.stringContaining("Create a new backup")] };
     expect((await backups.list()).backups).toMatchObject([{ name: "old", rows: 100, ...unchecked }]);
     expect(await backups.get("old")).toMatchObject(unchecked);
   },
@@ -167,12 +167,12 @@ describe("with a store instead of a directory", () => {
   });
 
   test.each<[string, StoreOptions, string]>([
-    ["s3://bucket", {}, "a place in a store is s3://bucket/folder"],
-    ["s3://key:secret@bucket/folder", {}, "a place in a store is s3://bucket/folder"],
+    ["s3://bucket", {}, "an S3 location is s3://bucket/folder"],
+    ["s3://key:secret@bucket/folder", {}, "an S3 location is s3://bucket/folder"],
     ["s3://bucket/folder", {}, "--s3-endpoint https://host[:port]"],
     ["s3://bucket/folder", { s3Endpoint: "host" }, "--s3-endpoint https://host[:port]"],
     ["s3://bucket/folder", { s3Endpoint: "https://host" }, "give --s3-key-file"],
-    ["out", { s3KeyFile: "keys" }, "--s3-… needs a place that is s3://bucket/folder"],
+    ["out", { s3KeyFile: "keys" }, "--s3-… needs a location of the form s3://bucket/folder"],
   ])("%s with options %j is refused", async (place, o, why) => {
     const { cluster: here } = await cluster("here");
     const refused = await storeAt(place, o, here).catch((error: Error) => error);

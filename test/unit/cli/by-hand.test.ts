@@ -129,7 +129,7 @@ describe("init", () => {
     ["a distributed cluster of one", { haClusterSize: 1 }, /--mode standalone/],
     ["an unknown port", { port: ["milvos=1"] }, /--port: there is no "milvos"; did you mean "milvus"\?/],
     ["a setting without a value", { config: ["queryNode"] }, /--config queryNode: expected NAME=VALUE/],
-    ["an unknown version", { milvusVersion: "v9.9.9" }, /version: "v9\.9\.9" is not a version of Milvus/],
+    ["an unknown version", { milvusVersion: "v9.9.9" }, /version: "v9\.9\.9" is not a Milvus version/],
   ])("refuses %s", (_title, o, why) => {
     expect(() => specOf(o)).toThrow(why);
     expect(() => specOf(o)).toThrow(UsageError);
@@ -151,7 +151,7 @@ test("init reads settings from a file, and warns about keys on the command line"
   const damaged = { readFile: async () => "a=b\nsesame" };
   await expect(settings(damaged, file)).rejects.toThrow("--config-file: line 2 is not key=value");
   await settings(machine, { config: ["credential.apikey1.apikey=k"] });
-  expect(stderr).toHaveBeenCalledWith(expect.stringMatching(/list of processes.*--config-file/));
+  expect(stderr).toHaveBeenCalledWith(expect.stringMatching(/process list.*--config-file/));
   stderr.mockRestore();
 });
 
@@ -317,13 +317,13 @@ describe("the token", () => {
       return (await refusal(new DaemonError("198.18.0.11:19500", status, problem), { daemon, token }))
         .message;
     };
-    expect(await why(401, "mop1.x.y")).toMatch(/refuses this token: it was rotated, or mistyped/);
+    expect(await why(401, "mop1.x.y")).toMatch(/rejects this token: it was rotated, or mistyped/);
     expect(await why(409, "mop1.x.y")).toBe("198.18.0.11:19500: the reason");
     expect(await why(404, "mop1.x.y")).toMatch(/runs an earlier release.*upgrade all peers first/);
-    expect(await why(401, joinToken)).toMatch(/own token was rotated since; make another one.*join-token/);
+    expect(await why(401, joinToken)).toMatch(/own token was rotated since; create another one.*join-token/);
     expect(await why(401, joinToken, "0.1.0")).toMatch(/runs release 0\.1\.0, and this command/);
     const old = joinToken.replace(/\d{10}/, "1767323045");
-    expect(await why(401, old)).toMatch(/expired at 2026-01-02 03:04:05Z \(.*ago\); make another one/);
+    expect(await why(401, old)).toMatch(/expired at 2026-01-02 03:04:05Z \(.*ago\); create another one/);
   });
 });
 

@@ -61,10 +61,10 @@ describe.each<[string, string, ClusterSpec, ClusterSpec]>([
 });
 
 test.each<[string[], number, RegExp]>([
-  [["upgrade", "v2.7.1"], 1, /"v2\.7\.1" is not a version of Milvus/],
+  [["upgrade", "v2.7.1"], 1, /"v2\.7\.1" is not a Milvus version/],
   [["remove-node", "peer-9"], 2, /no peer "peer-9"; did you mean "peer-1"\?; its peers are peer-1, peer-2/],
   [["remove-node", "peer-2"], 1, /peer-2 runs Pulsar: move that first/],
-  [["remove-node", "peer-3"], 1, /keeps its hosts for life[\s\S]*--replace peer-3/],
+  [["remove-node", "peer-3"], 1, /whose hosts are immutable[\s\S]*--replace peer-3/],
   [["migrate-pulsar", "peer-9"], 1, /"peer-9" is not a peer/],
 ])("%j is refused, with the reason", async (argv, exit, why) => {
   inForce(three);

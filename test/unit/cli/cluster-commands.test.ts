@@ -27,7 +27,7 @@ test("stop does nothing without a confirmation", async () => {
   const { code, stderr } = await terminal.run("stop");
   expect([code, stderr]).toEqual([
     2,
-    expect.stringContaining("this needs a confirmation, and there is no terminal to ask on: use --yes"),
+    expect.stringContaining("this needs a confirmation, and there is no terminal to prompt on: use --yes"),
   ]);
   expect(daemon.asked("POST /jobs")).toEqual([]);
 });
@@ -353,7 +353,7 @@ describe("backups", () => {
   ])("`%s %s %s` does nothing without a confirmation", async (...argv) => {
     const { stderr, code } = await terminal.run(...argv.filter((word) => word !== undefined));
     expect(code).toBe(2);
-    expect(stderr).toContain("this needs a confirmation, and there is no terminal to ask on: use --force");
+    expect(stderr).toContain("this needs a confirmation, and there is no terminal to prompt on: use --force");
     expect(daemon.asked("POST /jobs")).toEqual([]);
   });
 
@@ -371,6 +371,6 @@ describe("backups", () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/would be done +make default\/a/);
     expect(stdout).toMatch(/warning +users are left out/);
-    expect(stdout).toMatch(/refused +default\/b exists/);
+    expect(stdout).toMatch(/rejected +default\/b exists/);
   });
 });

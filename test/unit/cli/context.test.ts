@@ -81,7 +81,7 @@ describe("context add", () => {
     process.env.MILVUS_ONPREM_TOKEN = newToken((await createCa("vectors CA")).certPem);
     const { code, stderr } = await terminal.run("context", "add", "prod", daemon.endpoint);
     expect(code).toBe(1);
-    expect(stderr).toContain("its CA is not the one that the token was made for");
+    expect(stderr).toContain("its CA is not the one that the token was issued for");
     expect(daemon.requests.map((r) => r.what)).toEqual(["GET /ca"]);
     expect(terminal.knows()).toBe(false);
   });

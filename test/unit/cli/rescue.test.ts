@@ -106,7 +106,7 @@ describe("nospace", () => {
     const { code, stdout, stderr } = await rescue("nospace", "--yes");
     expect(code).toBe(0);
     expect(stderr).toMatch(/peer-2 +leader +4\.0 GiB +1\.0 MiB +NOSPACE/);
-    expect(stderr).toMatch(/peer-3 does not answer: no connection[\s\S]*half of it is done/);
+    expect(stderr).toMatch(/peer-3 is unreachable: no connection[\s\S]*half of it is done/);
     expect(stdout).toMatch(/peer-2 +4\.0 GiB +1\.0 MiB[\s\S]*defragment peer-3 later/);
     expect(asked).toEqual([{ cluster: "vectors" }]);
   });
@@ -115,7 +115,7 @@ describe("nospace", () => {
     full = { ...FULL, raisedBy: [] };
     expect(await rescue("nospace", "--yes")).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining("etcd has room") as string,
+      stderr: expect.stringContaining("etcd has free space") as string,
     });
     expect(asked).toEqual([]);
     expect((await rescue("nospace", "--yes", "--force")).code).toBe(0);
@@ -196,7 +196,7 @@ test.each(["nospace", "etcd-quorum", "restore-etcd s.db"])(
     const { code, stderr } = await rescue(...command.split(" "));
     expect([code, stderr]).toEqual([
       2,
-      expect.stringContaining("this needs a confirmation, and there is no terminal to ask on: use --yes"),
+      expect.stringContaining("this needs a confirmation, and there is no terminal to prompt on: use --yes"),
     ]);
     expect(asked).toEqual([]);
   },

@@ -30,9 +30,9 @@ test.each<[string, ConfigValue]>([
 test.each<[string, ConfigValue, string]>([
   ["log.level", "loud", '"loud" is not one of "debug", "info", "warn", "error", "panic", "fatal"'],
   ["log.level", true, 'true is not one of "debug", "info", "warn", "error", "panic", "fatal"'],
-  ["dataCoord.segment.maxSize", 0, "0 is not a whole number of MB, at least 1"],
-  ["dataCoord.segment.maxSize", 10.5, "10.5 is not a whole number of MB, at least 1"],
-  ["dataCoord.segment.maxSize", "10", '"10" is not a whole number of MB, at least 1'],
+  ["dataCoord.segment.maxSize", 0, "0 is not an integer of MB, at least 1"],
+  ["dataCoord.segment.maxSize", 10.5, "10.5 is not an integer of MB, at least 1"],
+  ["dataCoord.segment.maxSize", "10", '"10" is not an integer of MB, at least 1'],
   ["queryNode.maxDiskUsagePercentage", 120, "120 is not a number of percent from 1 to 100"],
   ["quotaAndLimits.dml.insertRate.max", -2, "-2 is not a number of MB a second, at least -1 (no limit)"],
   ["dataCoord.segment.sealProportion", 12, "12 is not a number from 0.01 to 1"],
@@ -49,7 +49,7 @@ test.each<[string, ConfigValue, string]>([
 test("reads numbers and booleans that Terraform passes as text", () => {
   expect(checkCommonValue("dataCoord.gc.interval", configValue("30"))).toBeUndefined();
   expect(checkCommonValue("queryNode.mmap.vectorIndex", configValue("true"))).toBeUndefined();
-  expect(checkCommonValue("dataCoord.gc.interval", configValue("soon"))).toMatch('"soon" is not a whole');
+  expect(checkCommonValue("dataCoord.gc.interval", configValue("soon"))).toMatch('"soon" is not an integer');
 });
 
 test("reports one problem for each key, at its path, and checks the key before its value", () => {
@@ -167,7 +167,7 @@ describe("settings with secret values", () => {
   test("have the same keys as others, and each is set only once", () => {
     const secretConfig = ["credential.a.apikey", "minio.secretAccessKey", "querynode.secret"];
     expect(check({ config: { "credential.a.apikey": "k" }, secretConfig })).toEqual([
-      ['config["credential.a.apikey"]', expect.stringContaining("everybody who sees a plan")],
+      ['config["credential.a.apikey"]', expect.stringContaining("anyone who sees a plan")],
       ['secretConfig["credential.a.apikey"]', "config has the same key; remove it there"],
       ['secretConfig["minio.secretAccessKey"]', expect.stringContaining("cannot be set")],
       ['secretConfig["querynode.secret"]', expect.stringContaining("unknown config key")],

@@ -50,11 +50,11 @@ describe("backups", () => {
   test.each([
     [
       { schedule: "30 2 * *" },
-      /^error backups.schedule: "30 2 \* \*" is not a valid schedule \(.*five fields of cron/,
+      /^error backups.schedule: "30 2 \* \*" is not a valid schedule \(.*five cron fields/,
     ],
     [{ schedule: "0 0 31 2 *" }, /^error backups.schedule: "0 0 31 2 \*" is never due/],
     [{ timeZone: "Mars/Olympus" }, /^error backups.timeZone: "Mars\/Olympus" is not a time zone/],
-    [{ keep: { last: 0 } }, /^error backups.keep.last: 0 is not a whole number from 1 to 1000/],
+    [{ keep: { last: 0 } }, /^error backups.keep.last: 0 is not an integer from 1 to 1000/],
     [{ keep: { weekly: -1 } }, /^error backups.keep.weekly: -1 is not/],
     [{ schedule: undefined }, /^error backups: it is empty; set a schedule/],
     [{ target: {} }, /^error backups.target: it has neither s3 nor directory/],
@@ -268,7 +268,7 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
   [
     "a fraction of a drive",
     { storage: pool(names(1, 3), 1.5) },
-    ["error storage.pools[0].drivesPerPeer: 1.5 is not a whole number from 1 to 64"],
+    ["error storage.pools[0].drivesPerPeer: 1.5 is not an integer from 1 to 64"],
   ],
   [
     "more parity than a set allows",
@@ -301,16 +301,16 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     { queue: { pulsarSingleton: { host: "peer-22", heapMb: 64 } } },
     [
       'error queue.pulsarSingleton.host: "peer-22" is not a peer of this cluster; did you mean "peer-2"?',
-      "error queue.pulsarSingleton.heapMb: 64 is not a whole number of at least 256",
+      "error queue.pulsarSingleton.heapMb: 64 is not an integer of at least 256",
     ],
   ],
   [
     "invalid ports",
     { ports: { lb: 0, daemon: 70000, milvus: 443 } },
     [
-      "error ports.lb: 0 is not a valid port: use a whole number from 1 to 65535",
+      "error ports.lb: 0 is not a valid port: use an integer from 1 to 65535",
       "error ports.milvus: 443 is below 1024, where our containers may not listen; take a higher one, and redirect to it on the host",
-      "error ports.daemon: 70000 is not a valid port: use a whole number from 1 to 65535",
+      "error ports.daemon: 70000 is not a valid port: use an integer from 1 to 65535",
     ],
   ],
   [
@@ -352,12 +352,12 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
   [
     "a session that ends after one lost keep-alive",
     { sessionTtlSeconds: 1 },
-    ["error sessionTtlSeconds: 1 is not a whole number from 3 to 300"],
+    ["error sessionTtlSeconds: 1 is not an integer from 3 to 300"],
   ],
   [
     "a quota that etcd warns about",
     { etcdQuotaMb: 16_384 },
-    ["error etcdQuotaMb: 16384 is not a whole number from 64 to 8192"],
+    ["error etcdQuotaMb: 16384 is not an integer from 64 to 8192"],
   ],
   [
     "invalid settings of the daemons",
@@ -370,8 +370,8 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
       },
     },
     [
-      "error control.leaderTtlSeconds: 2 is not a whole number from 3 to 60",
-      "error control.jobRetentionDays: 0 is not a whole number from 1 to 3650",
+      "error control.leaderTtlSeconds: 2 is not an integer from 3 to 60",
+      "error control.jobRetentionDays: 0 is not an integer from 1 to 3650",
       'error control.watchdog: "off" is not one of "auto", "monitor"',
       'error control.alertFormat: "x" is not one of "alertmanager", "slack"',
     ],

@@ -20,14 +20,14 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     "no password",
     secured({ authentication: false }),
     [
-      "warning security.authentication: everybody who can reach the client port can read and write everything; leave authentication on",
+      "warning security.authentication: anyone who can reach the client port can read and write everything; leave authentication on",
     ],
   ],
   [
     "client certificates, and an etcd that can't restrict them",
     { ...secured({ clientTls: "mutual" }), images: { etcd: "registry.example:5000/etcd:3.5.9" } },
     [
-      "warning images.etcd: by its tag, registry.example:5000/etcd:3.5.9 may give full access to a client of Milvus whose certificate has " +
+      "warning images.etcd: by its tag, registry.example:5000/etcd:3.5.9 may give full access to a Milvus client whose certificate has " +
         'the name of a peer, or "root"; use an image of etcd 3.5.15 or later, tagged with its version',
     ],
   ],
@@ -98,9 +98,9 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     "limits that are too low, or not valid numbers",
     { resources: { etcd: { memoryMb: 63, cpus: 0.05 }, coord: { memoryMb: 100.5, cpus: NaN } } },
     [
-      "error resources.coord.memoryMb: 100.5 is not a whole number of at least 64",
+      "error resources.coord.memoryMb: 100.5 is not an integer of at least 64",
       "error resources.coord.cpus: NaN is not a number of CPUs of at least 0.1",
-      "error resources.etcd.memoryMb: 63 is not a whole number of at least 64",
+      "error resources.etcd.memoryMb: 63 is not an integer of at least 64",
       "error resources.etcd.cpus: 0.05 is not a number of CPUs of at least 0.1",
     ],
   ],

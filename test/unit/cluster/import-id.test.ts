@@ -40,7 +40,7 @@ test.each([
   ["ops@10.0.0.11", "token_file is missing"],
   [`${ID}&tokenfile=/t`, 'there is no "tokenfile"; did you mean "token_file"?'],
   [`${ID}&sudo=yes`, "sudo must be true or false"],
-  [`${ID}&timeout_seconds=soon`, "timeout_seconds must be a whole number of at least 1"],
+  [`${ID}&timeout_seconds=soon`, "timeout_seconds must be an integer of at least 1"],
   [`${ID}&host_key=`, "host_key is empty"],
   [`${ID}&host_key=%zz`, "host_key is not percent-encoded correctly"],
   [`${ID}&jump_agent=true`, "jump_agent needs jump=user@host[:port], which is missing"],

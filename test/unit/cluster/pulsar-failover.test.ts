@@ -24,11 +24,7 @@ test.each([
     { host: "peer3" },
     `${AT}.host: "peer3" is not a peer of this cluster; did you mean "peer-3"?`,
   ],
-  [
-    "at least a minute",
-    { afterSeconds: 59 },
-    `${AT}.afterSeconds: 59 is not a whole number from 60 to 86400`,
-  ],
+  ["at least a minute", { afterSeconds: 59 }, `${AT}.afterSeconds: 59 is not an integer from 60 to 86400`],
 ])("failover needs %s", (_, more, expected) => {
   expect(failover(more)).toEqual([expected]);
 });
@@ -37,7 +33,7 @@ test("failover needs a majority of etcd without the host, and Pulsar's default d
   const queue = { pulsarSingleton: { host: "peer-2", failover: { host: "peer-1", afterSeconds: 600 } } };
   const found = problems({ peers: peers(2), queue }).filter((line) => line.includes("not a majority"));
   expect(found).toEqual([
-    `${AT}: without peer-2, 1 of 2 members of etcd are left, which is not a majority; use at least three peers`,
+    `${AT}: without peer-2, 1 of 2 etcd members are left, which is not a majority; use at least three peers`,
   ]);
   expect(failover({}, { dataDirs: { pulsar: "/fast/pulsar" } })).toEqual([
     `${AT}: dataDirs.pulsar is only prepared on Pulsar's host; remove one of the two`,

@@ -91,10 +91,10 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     "invalid memory and retention of Pulsar",
     { queue: singleton({ heapMb: 255, directMemoryMb: 0.5, retentionMinutes: 0, retentionMb: -2 }) },
     [
-      "error queue.pulsarSingleton.heapMb: 255 is not a whole number of at least 256",
-      "error queue.pulsarSingleton.directMemoryMb: 0.5 is not a whole number of at least 256",
-      "error queue.pulsarSingleton.retentionMinutes: 0 is not a whole number from 1 to 525600",
-      "error queue.pulsarSingleton.retentionMb: -2 is not a whole number of at least -1",
+      "error queue.pulsarSingleton.heapMb: 255 is not an integer of at least 256",
+      "error queue.pulsarSingleton.directMemoryMb: 0.5 is not an integer of at least 256",
+      "error queue.pulsarSingleton.retentionMinutes: 0 is not an integer from 1 to 525600",
+      "error queue.pulsarSingleton.retentionMb: -2 is not an integer of at least -1",
     ],
   ],
   [
@@ -125,7 +125,7 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     "invalid settings of an external Pulsar",
     { queue: pulsar({ tenant: "a/b", namespace: "", adminPort: 0, caPem: "x" }) },
     [
-      "error queue.externalPulsar.adminPort: 0 is not a valid port: use a whole number from 1 to 65535",
+      "error queue.externalPulsar.adminPort: 0 is not a valid port: use an integer from 1 to 65535",
       'error queue.externalPulsar.tenant: "a/b" is not a valid name in Pulsar: use letters, digits and "-_=:."',
       'error queue.externalPulsar.namespace: "" is not a valid name in Pulsar: use letters, digits and "-_=:."',
       "error queue.externalPulsar.caPem: it is not a certificate in PEM",
@@ -136,7 +136,7 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     { queue: pulsar({ serviceUrl: "pulsar://pulsar.example:6650", token: undefined }) },
     [
       "warning queue.externalPulsar.serviceUrl: messages are sent unencrypted to a pulsar:// broker; use pulsar+ssl://",
-      "warning queue.externalPulsar.token: the broker accepts clients without a token, so anybody can use it; set one",
+      "warning queue.externalPulsar.token: the broker accepts clients without a token, so anyone can use it; set one",
     ],
   ],
   [
@@ -156,7 +156,7 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     { queue: kafka({ brokers: ["kafka", "[fd00::1]:9092", "kafka:0"] }) },
     [
       'error queue.externalKafka.brokers[0]: "kafka" is not host:port',
-      "error queue.externalKafka.brokers[2]: 0 is not a valid port: use a whole number from 1 to 65535",
+      "error queue.externalKafka.brokers[2]: 0 is not a valid port: use an integer from 1 to 65535",
     ],
   ],
   [
@@ -184,7 +184,7 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     { queue: kafka({ protocol: "PLAINTEXT", saslMechanism: undefined }) },
     [
       "warning queue.externalKafka.protocol: messages are sent unencrypted to the brokers; use SSL or SASL_SSL",
-      "warning queue.externalKafka.protocol: the brokers accept clients without a user, so anybody can use them; use a SASL protocol",
+      "warning queue.externalKafka.protocol: the brokers accept clients without a user, so anyone can use them; use a SASL protocol",
     ],
   ],
 ];

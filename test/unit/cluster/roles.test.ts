@@ -121,8 +121,8 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
     "one coordinator, and one query node",
     withRoles(OLD, ["proxy", "data", "index"], ["proxy", "data", "index"]),
     [
-      'warning peers: only "peer-1" has the role "coord": collections cannot be created, dropped or loaded, and strongly consistent reads stop while it is away; give the role to another peer, too',
-      'warning peers: only "peer-1" has the role "query": nothing can be searched while it is away; give the role to another peer, too',
+      'warning peers: only "peer-1" has the role "coord": collections cannot be created, dropped or loaded, and strongly consistent reads stop while it is down; give the role to another peer, too',
+      'warning peers: only "peer-1" has the role "query": nothing can be searched while it is down; give the role to another peer, too',
     ],
   ],
   [
@@ -133,7 +133,7 @@ const cases: [title: string, overrides: Partial<ClusterSpecInput>, expected: str
       queue: undefined,
     },
     [
-      'warning peers: only "peer-1" has the role "streaming": nothing can be written or read consistently while it is away; give the role to another peer, too',
+      'warning peers: only "peer-1" has the role "streaming": nothing can be written or read consistently while it is down; give the role to another peer, too',
     ],
   ],
   [

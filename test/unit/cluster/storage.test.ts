@@ -21,11 +21,10 @@ const mounted = (...mountPoints: string[]): StorageInput => ({
 
 describe("kind of storage", () => {
   test("refuses a cluster with neither pools nor S3, or with both", () => {
-    const none =
-      "error storage: the cluster has no object storage; give it a pool of MinIO or an S3 endpoint";
+    const none = "error storage: the cluster has no object storage; give it a MinIO pool or an S3 endpoint";
     expect([found({}), found({ pools: [] })]).toEqual([[none], [none]]);
     expect(found({ ...pool(names(1, 3)), s3: { endpoint: "https://s3.example" } })).toEqual([
-      "error storage: the cluster has both pools of MinIO and an S3 endpoint; choose one",
+      "error storage: the cluster has both MinIO pools and an S3 endpoint; choose one",
     ]);
   });
 
@@ -57,7 +56,7 @@ describe("several pools", () => {
   test("refuses a pool without peers and drives", () => {
     expect(found({ pools: [wide(1, 3), { peers: [] }] })).toEqual([
       "error storage.pools[1].peers: a pool needs peers; name one or more",
-      "error storage.pools[1].drivesPerPeer: a pool needs drives; say how many each peer has, or where they are mounted (mountPoints)",
+      "error storage.pools[1].drivesPerPeer: a pool needs drives; specify how many each peer has, or where they are mounted (mountPoints)",
     ]);
   });
 
@@ -94,7 +93,7 @@ describe("several pools", () => {
       "error storage.parity: parity 5 is more than half of an erasure set of 8 drives; at most 4 fits",
     ]);
     expect(found({ ...pool(names(1, 3)), parity: 9 })).toEqual([
-      "error storage.parity: 9 is not a whole number from 0 to 8",
+      "error storage.parity: 9 is not an integer from 0 to 8",
     ]);
   });
 
@@ -175,7 +174,7 @@ describe("mount points", () => {
     [
       "an invalid size of a drive",
       { pools: [{ ...wide(1, 3), driveGib: 0.5 }] },
-      ["error storage.pools[0].driveGib: 0.5 is not a whole number from 1 to 65536"],
+      ["error storage.pools[0].driveGib: 0.5 is not an integer from 1 to 65536"],
     ],
   ])("%s", (_title, storage, expected) => {
     expect(found(storage)).toEqual(expected);
@@ -249,7 +248,7 @@ describe("S3", () => {
     [
       "an invalid port",
       s3({ endpoint: "https://s3.example:99999" }),
-      ["error storage.s3.endpoint: 99999 is not a valid port: use a whole number from 1 to 65535"],
+      ["error storage.s3.endpoint: 99999 is not a valid port: use an integer from 1 to 65535"],
     ],
     [
       "no TLS",

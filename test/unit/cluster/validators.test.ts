@@ -182,7 +182,7 @@ test.each([1, 65535])("port %i is accepted", (port) => {
 });
 
 test.each([0, -1, 65536, 1.5, NaN])("port %d is refused", (port) => {
-  expect(checkPort(port)).toBe(`${port} is not a valid port: use a whole number from 1 to 65535`);
+  expect(checkPort(port)).toBe(`${port} is not a valid port: use an integer from 1 to 65535`);
 });
 
 test.each(["127.0.0.1", "127.9.9.9", "::1", "0:0:0:0:0:0:0:1", "localhost"])(

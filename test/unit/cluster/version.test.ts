@@ -28,13 +28,13 @@ test.each([
   ["v2.3.5-gpu", RECOMMENDED_VERSION],
 ])('"%s" is refused, with an example that works', (version, example) => {
   expect(checkVersion(version)).toBe(
-    `"${version}" is not a version of Milvus that this release can run; an example is "${example}" ` +
-      "(supported lines: 2.3, 2.4, 2.5, 2.6, 3.0)",
+    `"${version}" is not a Milvus version that this release can run; an example is "${example}" ` +
+      "(supported release series: 2.3, 2.4, 2.5, 2.6, 3.0)",
   );
 });
 
 test("familyOf throws for an unknown version", () => {
-  expect(() => familyOf("v9.9.9")).toThrow('no family for Milvus version "v9.9.9"');
+  expect(() => familyOf("v9.9.9")).toThrow('no release series for Milvus version "v9.9.9"');
 });
 
 describe("the plan says", () => {

@@ -101,7 +101,7 @@ describe("storage", () => {
       "[search/vectors/single] parity: all pools use that of the first one; set it on search/vectors/wide",
       "[search/vectors/single] bucket: all pools use that of the first one; set it on search/vectors/wide",
       '[search/vectors/single] peers[1]: "peer-2" is in pool 1 already; name each peer once',
-      "[search/vectors/single] driveGib: 0 is not a whole number from 1 to 65536",
+      "[search/vectors/single] driveGib: 0 is not an integer from 1 to 65536",
     ]);
   });
 
@@ -363,9 +363,7 @@ describe("roles, mode and settings", () => {
         .concat("clientTls", "firewall.clients[0]", "firewall.operators[0]")
         .map((property) => `[search/vectors] ${property}`),
     );
-    expect(warnings(stack)).toEqual([
-      expect.stringMatching(/^\[search\/vectors\] authentication: everybody/),
-    ]);
+    expect(warnings(stack)).toEqual([expect.stringMatching(/^\[search\/vectors\] authentication: anyone/)]);
   });
 
   it("peers need the directories in dataDirs, but Pulsar's only on its host", () => {

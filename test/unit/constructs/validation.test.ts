@@ -63,16 +63,16 @@ describe("validation", () => {
     new PulsarSingleton(cluster, "pulsar", { host: first, heapMb: 1 });
     expect(validationErrors(stack).join("\n")).toMatchInlineSnapshot(`
      "[search/vectors] name: "Vectors" is not a DNS label: use 1 to 63 of a-z, 0-9 and "-", with a letter or digit at both ends
-     [search/vectors] ports.lb: 70000 is not a valid port: use a whole number from 1 to 65535
+     [search/vectors] ports.lb: 70000 is not a valid port: use an integer from 1 to 65535
      [search/vectors] dataRoot: "var/milvus" is not an absolute path; start it with "/"
      [search/vectors] config["queryNode.gracefulStopTimeuot"]: unknown config key "queryNode.gracefulStopTimeuot" for Milvus 2.3; did you mean "queryNode.gracefulStopTimeout"?
      [search/vectors] imageArchive: "images.tar" must be absolute or start with ~/, because Terraform runs in the stack's output folder; path.resolve(…) makes it absolute
-     [search/vectors] createTimeoutSeconds: -1 is not a whole number of seconds above 0
+     [search/vectors] createTimeoutSeconds: -1 is not an integer of seconds above 0
      [search/vectors/a] address: "198.18.0.11/24" is a network, not the address of a host; leave out "/…"
      [search/vectors/b] name: "a" is also the name of peers[0]; each peer needs its own
      [search/vectors/storage] peers: a wide pool needs at least 2 peers, but this one has 1; add peers, or use MinioHostPools
-     [search/vectors/storage] drivesPerPeer: a pool needs drives; say how many each peer has, or where they are mounted (mountPoints)
-     [search/vectors/pulsar] heapMb: 1 is not a whole number of at least 256"
+     [search/vectors/storage] drivesPerPeer: a pool needs drives; specify how many each peer has, or where they are mounted (mountPoints)
+     [search/vectors/pulsar] heapMb: 1 is not an integer of at least 256"
     `);
   });
 
@@ -109,10 +109,10 @@ describe("validation", () => {
     new Peer(cluster, "peer-5", { address: "198.18.0.15", ssh });
     expect(validationErrors(stack).join("\n")).toMatchInlineSnapshot(`
      "[search/vectors/peer-4] ssh.user: it is missing; set it here, or for all peers in the cluster's ssh
-     [search/vectors/peer-4] ssh.port: 0 is not a valid port: use a whole number from 1 to 65535
+     [search/vectors/peer-4] ssh.port: 0 is not a valid port: use an integer from 1 to 65535
      [search/vectors/peer-4] ssh.privateKeyFile: "keys/id" must be absolute or start with ~/, because Terraform runs in the stack's output folder; path.resolve(…) makes it absolute
      [search/vectors/peer-4] ssh.hostKey: "ed25519" is neither an OpenSSH public key (ssh-ed25519 AAAA…) nor a fingerprint (SHA256:…)
-     [search/vectors/peer-4] ssh.timeoutSeconds: 0 is not a whole number of seconds above 0
+     [search/vectors/peer-4] ssh.timeoutSeconds: 0 is not an integer of seconds above 0
      [search/vectors/peer-4] ssh.jump.host: a jump host needs an address
      [search/vectors/peer-4] ssh.jump.passphrase: there is no privateKey or privateKeyFile that it could belong to
      [search/vectors/peer-4] imageArchive: "./images.tar" must be absolute or start with ~/, because Terraform runs in the stack's output folder; path.resolve(…) makes it absolute"
@@ -160,7 +160,7 @@ describe("validation", () => {
     new MinioWidePool(cluster, "storage", { peers, drivesPerPeer: 4, bucket: text("bucket") });
     new PulsarSingleton(cluster, "pulsar", { host: peers[0] as Peer });
     expect(validationErrors(stack)).toEqual([
-      "[search/vectors] sessionTtlSeconds: 1 is not a whole number from 3 to 300",
+      "[search/vectors] sessionTtlSeconds: 1 is not an integer from 3 to 300",
     ]);
     const { resource } = JSON.parse(Testing.synth(stack));
     expect(Object.values(resource.milvus_peer)[0]).toMatchObject({

@@ -63,7 +63,7 @@ describe("Election", () => {
     const [leader] = [a, b].filter((c) => c.election.term() !== undefined);
     expect([a, b].filter((c) => c.election.term() !== undefined)).toHaveLength(1);
     expect(await a.election.leader()).toMatchObject({ term: leader!.election.term() });
-    expect(leader!.said[0]).toMatch(/^peer-\d leads in term \d+$/);
+    expect(leader!.said[0]).toMatch(/^peer-\d is the leader in term \d+$/);
   });
 
   test("a leader that stops resigns, and its successor has a higher term", async () => {
@@ -88,7 +88,7 @@ describe("Election", () => {
     expect(a.election.term()).toBeDefined();
     now += 41;
     expect(a.election.term()).toBeUndefined();
-    await until(() => a.said.some((s) => /no longer leads/.test(s)));
+    await until(() => a.said.some((s) => /no longer the leader/.test(s)));
   });
 
   test("a candidate takes part again once etcd is back", async () => {
@@ -195,7 +195,7 @@ describe("Election", () => {
     await until(() => election.term() !== undefined);
     now += 1_000;
     await until(() => said.length > 1);
-    expect(said[1]).toMatch(/^peer-1 no longer leads/);
+    expect(said[1]).toMatch(/^peer-1 is no longer the leader/);
   });
 
   test.each([3_600_000, -3_600_000])("a wall clock jump of %d ms doesn't affect the leader", async (jump) => {
@@ -245,6 +245,6 @@ describe("Election", () => {
     const term = a.election.term();
     for (const lease of [...store.leases]) store.expire(lease);
     await until(() => a.election.term() !== undefined && a.election.term() !== term);
-    expect(a.said).toContain(`peer-1 no longer leads (term ${term})`);
+    expect(a.said).toContain(`peer-1 is no longer the leader (term ${term})`);
   });
 });

@@ -193,7 +193,7 @@ test("reports which etcd member it waits for, and why", async () => {
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
   expect(at(formation.progress(), "etcd").detail).toBe(
-    "etcd: 2 of 3 members answer; peer-3 (198.18.0.13:2379): connect ECONNREFUSED 198.18.0.13:2379",
+    "etcd: 2 of 3 members respond; peer-3 (198.18.0.13:2379): connect ECONNREFUSED 198.18.0.13:2379",
   );
   host.store.refusing.clear();
   expect((await outcome(formation, "done", "failed")).state).toBe("done");

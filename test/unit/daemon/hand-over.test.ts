@@ -98,7 +98,7 @@ test.each(["/node/list", "/node/suspend", "/transfer/channel"])(
     const proxies = new Proxies();
     proxies.refuses.add(path);
     expect(await proxies.stopping(specOf("v2.6.11"))).toMatch(
-      /^the handover failed, so it hands over while it stops: 198\.18\.0\.1\d:9092 answers 500 to .*not now/,
+      /^the handover failed, so it hands over while it stops: 198\.18\.0\.1\d:9092 returned 500 to .*not now/,
     );
     expect(proxies.events.at(-1)).toBe("stop");
   },
@@ -113,9 +113,9 @@ test("gives up after drainTimeoutSeconds, and says what is left", async () => {
 
 test("puts a query node that could not be stopped back into service", async () => {
   const proxies = new Proxies();
-  const stop = (): Promise<void> => Promise.reject(new Error("Docker does not answer"));
+  const stop = (): Promise<void> => Promise.reject(new Error("Docker does not respond"));
   await expect(proxies.stopping(specOf("v2.6.11"), ["querynode"], stop)).rejects.toThrow(
-    "Docker does not answer",
+    "Docker does not respond",
   );
   expect(proxies.events).toEqual([...RELIEVED, "198.18.0.11:9092 POST /node/resume node_id=7"]);
 });

@@ -208,10 +208,10 @@ describe("GET /jobs", () => {
   it("answers from the cache while etcd is down, but not if a quorum is needed", async () => {
     put(1);
     await soon("it is cached", () => leader.records.cached?.jobs.size === 1);
-    cluster.store.down = "no member answers";
+    cluster.store.down = "no member responds";
     expect((await get<JobPage>("/jobs")).jobs).toHaveLength(1);
     const answer = await ask("GET", "/jobs?linearizable=true");
-    expect([answer.status, await detailOf(answer)]).toEqual([503, "no quorum: no member answers"]);
+    expect([answer.status, await detailOf(answer)]).toEqual([503, "no quorum: no member responds"]);
     cluster.store.down = undefined;
   });
 });

@@ -115,7 +115,7 @@ describe("a job", () => {
     const peer = leaderOf(typeOf("real", { one: () => gate.pass(), two: () => undefined }));
     const job = await submit(peer, { type: "real" });
     await soon("it runs", () => gate.arrived === 1);
-    cluster.store.down = "no member answers";
+    cluster.store.down = "no member responds";
     gate.open();
     await soon("it is logged", () => peer.memory.lines.some((l) => l.includes("cannot write")));
     cluster.store.down = undefined;

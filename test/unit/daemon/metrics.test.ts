@@ -190,7 +190,7 @@ describe("a scrape", () => {
 
   test("works without etcd, without Docker and outside of any cluster", async () => {
     host.store.down = "connect ECONNREFUSED";
-    const status = () => Promise.reject(new Error("Docker does not answer"));
+    const status = () => Promise.reject(new Error("Docker does not respond"));
     expect((await collect({ ...sources, status })).etcd).toMatchObject({ readSeconds: undefined });
     const text = await metricsText(await collect({ ...sources, status, cluster: () => undefined }));
     expect(text).toContain("milvus_onprem_leader 0");

@@ -1,12 +1,12 @@
 import { ownHealth } from "../../../lib/daemon/status/own-health";
 
-const trouble = { reason: "no member answers", sinceMs: 12_400 };
+const trouble = { reason: "no member responds", sinceMs: 12_400 };
 
 test("a member without etcd is degraded, and says for how long", () => {
   expect(ownHealth("member", "done", trouble)).toEqual({
     status: "degraded",
     state: "member",
-    reason: "etcd has not answered for 12 s: no member answers",
+    reason: "etcd has not responded for 12 s: no member responds",
   });
   expect(ownHealth("member", "done", undefined)).toEqual({ status: "ok", state: "member" });
 });

@@ -211,7 +211,7 @@ describe("the status of one peer", () => {
       store.list = async () => Object.fromEntries(names.map((n) => [`by-dev/meta/session/${n}`, session]));
     });
     expect(of(active, "coord")!.detail).toBe("active: rootcoord, querycoord");
-    expect(of(await local(undefined, "peer-2"), "pulsar")!.detail).toBe("broker answers");
+    expect(of(await local(undefined, "peer-2"), "pulsar")!.detail).toBe("broker responds");
   });
 
   test("says first that the disk is full if a component has stopped", async () => {
@@ -264,7 +264,7 @@ describe("the status of one peer", () => {
       Promise.reject(new Error("connect ENOENT /var/run/docker.sock"));
     const view = { identity: identityOf("/data"), state: member, daemonVersion: "0.1.0", adapters };
     expect((await localStatus(view)).error).toBe(
-      "Docker does not answer: connect ENOENT /var/run/docker.sock",
+      "Docker does not respond: connect ENOENT /var/run/docker.sock",
     );
   });
 

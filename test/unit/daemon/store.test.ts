@@ -165,11 +165,11 @@ describe("trouble with etcd", () => {
     now = 12_000;
     await until(() => records.trouble !== undefined);
     expect(records.trouble!.sinceMs).toBe(12_000);
-    expect(records.trouble!.reason).toBe("no member answers");
+    expect(records.trouble!.reason).toBe("no member responds");
     expect(records.cached).toBeDefined();
     store.down = undefined;
     await until(() => records.trouble === undefined);
-    const told = lines.filter((line) => /etcd (does not answer|answers again)/.test(line));
+    const told = lines.filter((line) => /etcd (does not respond|responds again)/.test(line));
     expect(told).toHaveLength(2);
     expect(told[1]).toContain("after 12 s");
   });
@@ -232,11 +232,11 @@ describe("a commit", () => {
     await store.commit([{ key: KEYS.leader, value: undefined }]);
     const late = () => records.commit([{ key: KEYS.job("1"), value: job("1") }]);
     await expect(late()).rejects.toThrow(
-      new NotLeader("term 1 has ended: nobody leads now; nothing was written"),
+      new NotLeader("term 1 has ended: there is no leader now; nothing was written"),
     );
     store.put(KEYS.leader, "peer-2");
     await expect(late()).rejects.toThrow(
-      new NotLeader("term 1 has ended: peer-2 leads in term 3; nothing was written"),
+      new NotLeader("term 1 has ended: peer-2 is the leader in term 3; nothing was written"),
     );
     expect((await records.read()).jobs.size).toBe(0);
   });

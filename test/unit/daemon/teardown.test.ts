@@ -94,7 +94,7 @@ describe("data that was moved to another disk and replaced by a link", () => {
     const { dataRoot, state, o } = await member();
     await moved(dataRoot, "etcd", join(dir.path(), "disk"));
     await rename(join(dir.path(), "disk"), join(dir.path(), "outside"));
-    await expect(teardown(o, { deleteData: true })).rejects.toThrow(/etcd is a link to .*delete it by hand/);
+    await expect(teardown(o, { deleteData: true })).rejects.toThrow(/etcd is a link to .*delete it manually/);
     expect(await readlink(join(dataRoot, "etcd"))).toBe(join(dir.path(), "disk"));
     expect(state.current.state).toBe("member");
   });

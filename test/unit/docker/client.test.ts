@@ -101,6 +101,6 @@ describe("a container's log", () => {
       response.write(frame(Buffer.from("first\n")));
       setTimeout(() => response.destroy(), 50);
     });
-    await expect(read()).rejects.toThrow("Docker cut off the log of c1");
+    await expect(read()).rejects.toThrow("Docker closed the log stream of c1");
   });
 });

@@ -38,7 +38,7 @@ test("reports a lost watch within 5 s", async () => {
   expect(watch.lost).toBeUndefined();
   link.cut();
   await clock.pass(5);
-  expect(watch.lost).toBe("the member no longer answers");
+  expect(watch.lost).toBe("the member no longer responds");
 });
 
 test("gives up a snapshot that stops halfway within 10 s", async () => {

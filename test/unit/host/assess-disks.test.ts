@@ -70,7 +70,7 @@ describe("mount points", () => {
     [
       "a btrfs drive",
       { disk: disk("/dev/sd1", "/mnt/d1", "btrfs") },
-      /^warning mount-kind: .*is btrfs, MinIO asks for XFS/,
+      /^warning mount-kind: .*is btrfs, MinIO recommends XFS/,
     ],
     [
       "a drive that is mounted twice",

@@ -52,7 +52,7 @@ const cases: Case[] = [
     docker({ liveRestore: false }),
     "note",
     "docker-restarts",
-    /live-restore is off, so an upgrade of Docker takes this VM out.*systemctl reload docker/,
+    /live-restore is off, so a Docker upgrade takes this VM out.*systemctl reload docker/,
   ],
   ["a CPU without AVX2", () => ({ cpu: { count: 8, flags: ["sse4_2"] } }), "warning", "cpu-simd", /no AVX2/],
   [
@@ -162,7 +162,7 @@ const cases: Case[] = [
     () => ({ clock: { offsetMs: 0, uncertaintyMs: 5, synchronised: false } }),
     "warning",
     "clock-unsynchronised",
-    /timedatectl says so/,
+    /reported by timedatectl/,
   ],
   [
     "an address that the VM doesn't have",
@@ -197,7 +197,7 @@ const cases: Case[] = [
     (f) => ({ reachability: { ...f.reachability, "198.18.0.12:2380": "timeout" } }),
     "error",
     "unreachable",
-    /cannot reach 198.18.0.12:2380 from the VM: no answer/,
+    /cannot reach 198.18.0.12:2380 from the VM: no response/,
   ],
   [
     "a peer that the VM has no route to",

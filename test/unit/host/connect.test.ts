@@ -157,7 +157,7 @@ test("fails at once if the host refuses the key, and names host, user and key", 
   );
   expect(error.kind).toBe("authentication");
   expect(error.message).toBe(
-    `root@127.0.0.1:${server.port}: cannot log in: the host refused user "root"; tried key ssh-ed25519 given as text, ` +
+    `root@127.0.0.1:${server.port}: cannot log in: the host rejected user "root"; tried key ssh-ed25519 given as text, ` +
       "password, keyboard-interactive. Check the user name, and that the key is in ~root/.ssh/authorized_keys on the host",
   );
 });

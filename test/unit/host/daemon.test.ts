@@ -248,7 +248,7 @@ describe("cleanHost", () => {
     writeFileSync(at("data/letter.txt"), "dear");
     await used();
     const error = await failure(cleanHost(local.host, { deleteData: true, dataRoot: at("data") }));
-    expect(error.message).toMatch(/is not marked as ours .* delete it by hand/);
+    expect(error.message).toMatch(/is not marked as ours .* delete it manually/);
     expect(ls(at("data"))).toContain(at("data/letter.txt"));
     expect(existsSync(at("container"))).toBe(true);
   });

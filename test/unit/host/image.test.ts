@@ -175,8 +175,8 @@ test.each([
 
 /** Messages of Docker 20.10 and 28. */
 test.each([
-  ["unauthorized: authentication required", /refused the credentials/],
-  ['Get "https://r:5000/v2/": no basic auth credentials', /refused the credentials/],
+  ["unauthorized: authentication required", /rejected the credentials/],
+  ['Get "https://r:5000/v2/": no basic auth credentials', /rejected the credentials/],
   [
     "Error response from daemon: manifest for r:5000/x:9 not found: manifest unknown: manifest unknown",
     /no image of this name and tag/,

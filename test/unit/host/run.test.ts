@@ -60,7 +60,7 @@ describe("run", () => {
     const { host } = await start();
     const { stdout } = await host.run("head -c 3000000 /dev/zero | tr '\\0' x; echo the end");
     expect(stdout.length).toBeLessThan(1_100_000);
-    expect(stdout).toMatch(/^\[\d+ bytes cut\]\nx+the end\n$/);
+    expect(stdout).toMatch(/^\[\d+ bytes truncated\]\nx+the end\n$/);
   });
 
   test("says at the deadline what ran and for how long, and the connection stays usable", async () => {
@@ -111,7 +111,7 @@ describe("run", () => {
 test("BoundedText keeps exactly the last bytes", () => {
   const text = new BoundedText(10);
   for (const part of ["0123456789", "abc"]) text.add(Buffer.from(part));
-  expect(text.toString()).toBe("[3 bytes cut]\n3456789abc");
+  expect(text.toString()).toBe("[3 bytes truncated]\n3456789abc");
 });
 
 describe("check", () => {

@@ -176,7 +176,7 @@ test("makes a new snapshot if the file was changed on the leader's disk", async 
   await writeFile(join(dirOf(leader), job.result.file as string), "changed on the disk");
   const result = await job.run(leader);
   expect(await sha256(join(dirOf(peers.of("peer-2")), result.file as string))).toBe(result.sha256);
-  expect(job.lines).toContainEqual(expect.stringContaining("making a new snapshot"));
+  expect(job.lines).toContainEqual(expect.stringContaining("taking a new snapshot"));
   expect(result).toMatchObject({ revision: 7, peers: ALL });
 });
 

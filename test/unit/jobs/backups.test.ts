@@ -430,9 +430,9 @@ describe("drill-backup", () => {
   });
 
   test("marks what each run creates, because a former leader may clean up late", async () => {
-    engine.drill.mockRejectedValueOnce(new Error("no longer leads"));
+    engine.drill.mockRejectedValueOnce(new Error("is no longer the leader"));
     const job = drill();
-    await expect(job.run(peers.elect("peer-1"))).rejects.toThrow("no longer leads");
+    await expect(job.run(peers.elect("peer-1"))).rejects.toThrow("no longer the leader");
     await job.run(peers.elect("peer-2"));
     const marks = engine.drill.mock.calls.map(([, { mark }]) => mark);
     expect(marks).toEqual([expect.stringMatching(/^\w+_1$/), expect.stringMatching(/^\w+_2$/)]);

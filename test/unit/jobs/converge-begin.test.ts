@@ -108,7 +108,7 @@ describe("stops nothing and resets nothing if", () => {
   test("the host is not lost: it answers, and has Pulsar's data", async () => {
     await holds("peer-2");
     await expect(jobOf(peers, { from, to }).run(peers.elect("peer-1"))).rejects.toThrow(
-      /^peer-2 \(127\.0\.0\.12\) is not lost: it answers, and has Pulsar's data\. Remove lostHost/,
+      /^peer-2 \(127\.0\.0\.12\) is not lost: it responds, and has Pulsar's data\. Remove lostHost/,
     );
     await untouched();
   });
@@ -132,7 +132,7 @@ describe("stops nothing and resets nothing if", () => {
   test("this version of Milvus stores its checkpoints in another format", async () => {
     peers.store.put(`${MILVUS_CHECKPOINTS}v2`, "{}");
     const run = jobOf(peers, { from, to }).run(peers.elect("peer-1"));
-    await expect(run).rejects.toThrow("Pulsar can't start empty with this version of Milvus");
+    await expect(run).rejects.toThrow("Pulsar can't start empty with this Milvus version");
     const stopped = events(peers).flat();
     expect(stopped.filter((e) => /^(remove|recreate) /.test(e))).toEqual([]);
   });

@@ -153,7 +153,7 @@ test.each<[string, (pools: FakePools) => unknown, RegExp]>([
   [
     "there's no room for its objects",
     (p) => (p.free = 0),
-    /have room for 0 B: add a pool, or drop collections .*; nothing was moved/,
+    /have free space for 0 B: add a pool, or drop collections .*; nothing was moved/,
   ],
   ["drives are offline", (p) => (p.offline = "peer-2"), /drives of peer-2 are offline.*nothing was moved/],
 ])("doesn't start to empty a pool if %s", async (_, spoil, message) => {
@@ -168,7 +168,7 @@ test("tries three times to move all objects, then fails and says what still work
   const pools = new FakePools();
   [pools.moving, pools.ends] = [[], "failed"];
   const message =
-    /did not empty pool 2 \(peer-3\) in 3 tries, because 7 objects could not be moved.*Everything is served as before/s;
+    /did not empty pool 2 \(peer-3\) in 3 attempts, because 7 objects could not be moved.*Everything is served as before/s;
   await expect(emptyPool.run(contextOf(pools).ctx, STEP)).rejects.toThrow(message);
   expect(pools.told).toEqual(["decommission", "decommission", "decommission"]);
 });

@@ -37,7 +37,7 @@ test("refuses an etcd quota that the database nearly fills, and changes nothing"
   peers.store.dbSizeBytes = 60 << 20;
   const job = jobOf(peers, { from, to: changed(peers, { etcdQuotaMb: 64 }) });
   await expect(job.run(peers.elect("peer-1"))).rejects.toThrow(
-    /^etcdQuotaMb: etcd's database takes 60\.0 MiB on peer-1, .*a quota of 64 MiB leaves no room\..* nothing was changed$/,
+    /^etcdQuotaMb: etcd's database takes 60\.0 MiB on peer-1, .*a quota of 64 MiB leaves no free space\..* nothing was changed$/,
   );
   expect(events(peers).flat()).toEqual([]);
 });
@@ -230,7 +230,7 @@ describe("when the leader changes", () => {
     peers.elect("peer-2");
     await expect(job.run(old)).rejects.toThrow(NotLeader);
     expect(committed(peers).generation).toBe(1);
-    await expect(jobOf(peers, { from, to: warm() }).run(old)).rejects.toThrow("no longer leads");
+    await expect(jobOf(peers, { from, to: warm() }).run(old)).rejects.toThrow("no longer the leader");
   });
 });
 

@@ -68,7 +68,7 @@ test("waits until the other nodes use the drives of a node that has just started
   const { asked, told } = await run(info(undefined, "peer-3"), info(), started, finished, finished);
   expect(asked).toEqual(["info", "info", ...COMPLETE_HEAL]);
   expect(told).toEqual([
-    "the drives of peer-3, rebuilt by MinIO: some nodes of MinIO may not use the drives of peer-3 yet",
+    "the drives of peer-3, rebuilt by MinIO: some MinIO nodes may not use the drives of peer-3 yet",
   ]);
 });
 

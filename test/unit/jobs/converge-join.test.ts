@@ -111,7 +111,7 @@ describe("a peer that joins", () => {
       throw new Error("can only promote a learner member which is in sync with leader");
     };
     await expect(jobOf(peers, { from, to }).run(peers.elect("peer-1"))).rejects.toThrow(
-      /^peer-4: .*; it has been silent for 60 s while it joined etcd$/,
+      /^peer-4: .*; it has been unreachable for 60 s while it joined etcd$/,
     );
     clock.mockRestore();
     expect(minutesLater).toBe(2);
@@ -203,7 +203,7 @@ describe("a peer that joins a cluster with a backup target", () => {
     await job.run(peers.elect("peer-1"));
     expect(job.lines).toContainEqual(
       expect.stringMatching(
-        /^warn: can't find out whether peer-4 can make backups: peer-1: nothing is mounted/,
+        /^warn: can't determine whether peer-4 can make backups: peer-1: nothing is mounted/,
       ),
     );
     expect(members()).toContain("peer-4");

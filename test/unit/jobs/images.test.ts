@@ -130,7 +130,9 @@ test("pulls the image if there's no room to copy it, and says why", async () => 
   peers[0]!.limits.beginMs = 100;
   await get(peers[0]!);
   expect(peers[0]!.pulls).toEqual([image]);
-  expect(peers[0]!.told.join("\n")).toMatch(/no room to copy .* from peer-2: 2\.0 KiB are needed/);
+  expect(peers[0]!.told.join("\n")).toMatch(
+    /not enough disk space to copy .* from peer-2: 2\.0 KiB are needed/,
+  );
 });
 
 test("pulls an image with a digest only from its registry", async () => {

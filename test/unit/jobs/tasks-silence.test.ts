@@ -75,7 +75,7 @@ test("notices within 5 s that a VM is gone", async () => {
   await vm.freeze();
   await clock.pass(5);
   expect(outcome.is).toBe(
-    `peer-2: its daemon cannot be reached: nothing answers at ${host}:${port}; check that the VM is up and has its network`,
+    `peer-2: its daemon cannot be reached: nothing responds at ${host}:${port}; check that the VM is up and has its network`,
   );
 });
 
@@ -89,7 +89,7 @@ test("notices within 30 s that a daemon hangs", async () => {
   await clock.pass(20);
   expect(outcome.is).toBe("under way");
   await clock.pass(11);
-  expect(outcome.is).toBe("peer-2: its daemon cannot be reached: it has not answered for 30 s");
+  expect(outcome.is).toBe("peer-2: its daemon cannot be reached: it has not responded for 30 s");
 });
 
 test("gives up a download within 30 s after it stops halfway", async () => {
@@ -113,7 +113,7 @@ test("gives up a download within 30 s after it stops halfway", async () => {
   expect(outcome.is).toBe("under way");
   link.cut();
   await clock.pass(31);
-  expect(outcome.is).toBe("peer-4: its daemon cannot be reached: it has not answered for 30 s");
+  expect(outcome.is).toBe("peer-4: its daemon cannot be reached: it has not responded for 30 s");
 });
 
 test("waits two minutes for a running daemon that doesn't answer an admission", async () => {

@@ -48,7 +48,7 @@ test.each(["peer-1", "peer-2"])("an error on %s has the name of the peer", async
 test("a peer that doesn't lead can't run tasks on others", async () => {
   peers.elect("peer-1");
   await expect(peers.of("peer-2").tasks.run("peer-3", greet, { name: "x" })).rejects.toThrow(
-    "peer-2 no longer leads",
+    "peer-2 is no longer the leader",
   );
 });
 

@@ -22,5 +22,5 @@ test.each([
   ["in a format that Milvus never writes", "0d00000000"],
   ["with a number that never ends", "20ffff"],
 ])("refuses a value %s", (_, value) => {
-  expect(() => atBeginning(hex(value))).toThrow("can't read a checkpoint of Milvus in etcd");
+  expect(() => atBeginning(hex(value))).toThrow("can't read a Milvus checkpoint in etcd");
 });

@@ -62,11 +62,11 @@ test("reports no outage if a limit of Milvus prevents its collection", async () 
 test("judges reads and writes separately", async () => {
   const { milvus, probe } = await working();
   milvus.hanging.add("insert");
-  expect(await probe.run()).toEqual({ findings: { write: "no answer in time" } });
-  expect(await probe.run()).toEqual({ findings: { write: "no answer in time" } });
+  expect(await probe.run()).toEqual({ findings: { write: "no response in time" } });
+  expect(await probe.run()).toEqual({ findings: { write: "no response in time" } });
   milvus.hanging.clear();
   milvus.hanging.add("query");
-  expect(await probe.run()).toEqual({ findings: { read: "no answer in time" } });
+  expect(await probe.run()).toEqual({ findings: { read: "no response in time" } });
 });
 
 test("fails the read if it doesn't find a row that was written", async () => {
@@ -84,7 +84,7 @@ test("fails reads and writes in time if the load balancer is gone or hangs", asy
   const refused = `connect ECONNREFUSED ${LOGIN.address}`;
   expect(await probe.run()).toEqual({ findings: { read: refused, write: refused } });
   milvus.session = () => new Promise(() => undefined);
-  const late = "no answer in time";
+  const late = "no response in time";
   expect(await probe.run()).toEqual({ findings: { read: late, write: late } });
 });
 
@@ -102,7 +102,7 @@ test("closes a session that failed, and opens a new one", async () => {
 test("reports no outage if Milvus refuses the password, and tries the next one", async () => {
   const milvus = new FakeMilvus("new");
   const probe = probeOf(milvus, [LOGIN, { ...LOGIN, password: "new" }]);
-  expect(await probe.run()).toEqual({ unclear: "Milvus refuses root's password" });
+  expect(await probe.run()).toEqual({ unclear: "Milvus rejects root's password" });
   expect([await probe.run(), await probe.run()]).toEqual([MISSING, WORKS]);
 });
 
@@ -110,7 +110,7 @@ test("still reports failures of a server that doesn't count replicas", async () 
   const { milvus, probe } = await working();
   milvus.countsReplicas = false;
   milvus.hanging.add("insert");
-  expect(await probe.run()).toEqual({ findings: { write: "no answer in time" } });
+  expect(await probe.run()).toEqual({ findings: { write: "no response in time" } });
 });
 
 test.each([
@@ -177,5 +177,5 @@ test("a reason has the cause, which follows Milvus' stack traces", () => {
 
 test("reasons are one short line", () => {
   expect(reasonOf(new Error(`disk quota exceeded\n${"stack ".repeat(99)}`))).toBe("disk quota exceeded");
-  expect(reasonOf(Object.assign(new Error("4 DEADLINE_EXCEEDED"), { code: 4 }))).toBe("no answer in time");
+  expect(reasonOf(Object.assign(new Error("4 DEADLINE_EXCEEDED"), { code: 4 }))).toBe("no response in time");
 });

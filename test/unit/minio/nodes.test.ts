@@ -81,12 +81,12 @@ test("recognizes the only node, whatever name it reports", async () => {
 
 test("says which node doesn't answer or refuses, and why", async () => {
   await expect(admin(new Error("connect ECONNREFUSED")).nodes("peer-3")).rejects.toThrow(
-    "MinIO on peer-3 does not answer: connect ECONNREFUSED",
+    "MinIO on peer-3 does not respond: connect ECONNREFUSED",
   );
   const body =
     '{"Code":"XMinioServerNotInitialized","Message":"Server not initialized yet, please try again."}';
   await expect(admin({ status: 503, body }).nodes("peer-1")).rejects.toThrow(
-    "MinIO on peer-1: GET /minio/admin/v3/info answered 503: XMinioServerNotInitialized: Server not initialized yet",
+    "MinIO on peer-1: GET /minio/admin/v3/info returned 503: XMinioServerNotInitialized: Server not initialized yet",
   );
 });
 

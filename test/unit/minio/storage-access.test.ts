@@ -55,7 +55,7 @@ test("doesn't write the policy and the user again if they are right", async () =
 test("fails if the bucket belongs to somebody else", async () => {
   const { ctx } = context(() => xml(409, "BucketAlreadyExists"));
   await expect(storageAccess.run(ctx)).rejects.toThrow(
-    "MinIO on peer-2: PUT /vectors answered 409: BucketAlreadyExists: no",
+    "MinIO on peer-2: PUT /vectors returned 409: BucketAlreadyExists: no",
   );
 });
 

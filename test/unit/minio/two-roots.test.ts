@@ -32,7 +32,7 @@ test.each([SECRETS.minioRootUser, OLD.minioRootUser])(
 test("reports MinIO's own error if it accepts neither root user", async () => {
   const access = new MinioAdapter(knowing("somebody"), spec, SECRETS, [OLD]);
   await expect(access.removeUser("peer-1", "milvus-1")).rejects.toThrow(
-    /^MinIO on peer-1: DELETE \/minio\/admin\/v3\/remove-user answered 403: InvalidAccessKeyId/,
+    /^MinIO on peer-1: DELETE \/minio\/admin\/v3\/remove-user returned 403: InvalidAccessKeyId/,
   );
 });
 

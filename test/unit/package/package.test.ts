@@ -97,7 +97,7 @@ describe("a program", () => {
     const right = cdk === "cdktf" ? "cdktf-milvus-onprem" : "cdktf-milvus-onprem/cdktn";
     await expect(execute(folder, "mixed.mjs", mixed)).rejects.toThrow(
       new RegExp(
-        `mixes two CDKs: blue is made with "${cdk}", but .* comes from "${wrong}", .* import it from "${right}"`,
+        `mixes two CDKs: blue is built with "${cdk}", but .* comes from "${wrong}", .* import it from "${right}"`,
       ),
     );
   });

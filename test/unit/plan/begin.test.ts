@@ -40,9 +40,9 @@ test("Pulsar starts empty on its new host before any peer joins or leaves etcd",
 test("the plan warns of lost data and of the downtime", () => {
   const said = warned(change(BEFORE, GIVEN_UP));
   expect(said).toContainEqual(
-    "warning queue.pulsarSingleton.lostHost: what Pulsar held on peer-2 (198.18.0.12) is given up: inserts, upserts and deletes " +
+    "warning queue.pulsarSingleton.lostHost: what Pulsar held on peer-2 (198.18.0.12) is discarded: inserts, upserts and deletes " +
       "that were acknowledged and are not yet flushed to the object store are lost; rows that are flushed stay. " +
-      "Do so only if that VM is off for good",
+      "Do so only if that VM is permanently powered off",
   );
   expect(said).toContainEqual(
     expect.stringMatching(/^warning : while "start Pulsar empty .* reads and writes stop: /),
@@ -61,7 +61,7 @@ test("lostHost has no effect if Pulsar is on another peer, and can be removed la
   const later = { ...on("peer-1", { lostHost: "peer-2" }), ...exchanged };
   expect(change(after, after).steps).toEqual([]);
   expect(work(change(after, later))).toContain("move pulsar on peer-1,peer-2,peer-3");
-  expect(warned(change(after, later)).join()).not.toContain("given up");
+  expect(warned(change(after, later)).join()).not.toContain("discarded");
   expect(work(change(after, { ...on("peer-3"), ...exchanged }))).toEqual([
     "restart coord on peer-2",
     "write on peer-3",
@@ -90,11 +90,11 @@ test("new settings of Pulsar take effect in the same step, a new image needs a r
 describe("refuses to start Pulsar empty", () => {
   test("without lostHost, which the message names", () => {
     expect(refusals(BEFORE, { ...on("peer-3"), ...exchanged })).toEqual([
-      "peers[1].address: cannot replace the VM of peer-2: no other peer has Pulsar's data; if the VM is lost for good with its disk, " +
-        'name another host in the same change, and set queue.pulsarSingleton.lostHost: "peer-2"; put the old value back',
+      "peers[1].address: cannot replace the VM of peer-2: no other peer has Pulsar's data; if the VM is permanently lost with its disk, " +
+        'name another host in the same change, and set queue.pulsarSingleton.lostHost: "peer-2"; restore the old value',
       "queue.pulsarSingleton.host: cannot move Pulsar from peer-2 to peer-3 while peers join or leave: no other peer has its data, " +
-        'so move it first; if that VM is lost for good with its disk, set queue.pulsarSingleton.lostHost: "peer-2" to give up the data; ' +
-        "put the old value back",
+        'so move it first; if that VM is permanently lost with its disk, set queue.pulsarSingleton.lostHost: "peer-2" to discard the data; ' +
+        "restore the old value",
     ]);
   });
 

@@ -31,9 +31,9 @@ export const warned = ({ warnings }: Change): string[] =>
 
 export const ALL = "peer-1, peer-2, peer-3";
 export const ON_ALL = "on peer-1,peer-2,peer-3";
-export const CHECK = "see that every peer and component is healthy, and that reads and writes work";
+export const CHECK = "check that every peer and component is healthy, and that reads and writes work";
 export const VERIFY = `test inserts and searches through the load balancers of ${ALL}`;
-export const SNAPSHOT = `take a snapshot of etcd, to be kept on ${ALL}`;
+export const SNAPSHOT = `take an etcd snapshot, to be kept on ${ALL}`;
 export const COMMIT = "record the new spec";
 export const UNFINISHED =
   "warning : an earlier change is unfinished: this change includes what it has changed";

@@ -133,7 +133,7 @@ describe("another version of Milvus", () => {
       ...[...ROLES].reverse().map(restarted),
     ]);
     expect(warned(found)).toEqual([
-      "warning version: Milvus goes back from v2.3.5 to v2.3.4: Milvus doesn't promise that this works",
+      "warning version: Milvus is downgraded from v2.3.5 to v2.3.4: Milvus doesn't guarantee that this works",
     ]);
   });
 
@@ -152,7 +152,7 @@ describe("another version of Milvus", () => {
     const found = change(one("v2.3.4"), one("v2.3.5"));
     expect(work(found)).toEqual(["pull on peer-1", "backup on peer-1", "restart standalone on peer-1"]);
     expect(warned(found)).toEqual([
-      expect.stringMatching(/reads and writes stop: it is the one process of Milvus$/),
+      expect.stringMatching(/reads and writes stop: it is the only Milvus process$/),
     ]);
   });
 });
@@ -219,7 +219,7 @@ describe("one component", () => {
     expect(found.steps[1]!.impact).toEqual({
       reads: "none",
       writes: "none",
-      detail: "connections that are open stay open",
+      detail: "existing connections stay open",
     });
   });
 
@@ -227,7 +227,7 @@ describe("one component", () => {
     const found = change({}, { ports: { lb: 29537 } });
     expect(work(found)).toEqual([`write ${ON_ALL}`]);
     expect(warned(found)).toEqual([
-      "warning ports.lb: clients reach the cluster at port 29537 from then on, and at 19537 no longer; connections that are open stay open",
+      "warning ports.lb: clients reach the cluster at port 29537 from then on, and at 19537 no longer; existing connections stay open",
     ]);
   });
 
@@ -248,7 +248,7 @@ describe("one component", () => {
     const six: Overrides = { version: "v2.6.11", queue: undefined };
     expect(warned(change(six, { ...six, images: { minio: "minio/minio:R2" } }))).toEqual([
       expect.stringMatching(
-        /^warning : while "restart minio .*" runs, writes stop: the object store is away/,
+        /^warning : while "restart minio .*" runs, writes stop: the object store is unavailable/,
       ),
     ]);
   });
@@ -262,7 +262,7 @@ describe("one component", () => {
   test("reads and writes stop while a single etcd member restarts", () => {
     const one: Overrides = { peers: peers(1), storage: pool(["peer-1"]) };
     expect(warned(change(one, { ...one, images: { etcd: "etcd:v3.5.99" } }))).toEqual([
-      expect.stringMatching(/reads and writes stop: its one member is away for seconds$/),
+      expect.stringMatching(/reads and writes stop: its only member is unavailable for a few seconds$/),
     ]);
   });
 

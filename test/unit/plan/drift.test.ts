@@ -55,7 +55,7 @@ test("expiring certificates are renewed before the roles that use them restart",
   expect(steps[1]).toBe("renew the certificates of peer-2 (valid until 2027-03-01T00:00:00.000Z)");
   expect(steps.slice(2, -1)).toEqual(
     ["indexnode", "querynode", "datanode", "proxy"].map(
-      (role) => `restart ${role} on peer-2 (it reads its renewed certificate at its start)`,
+      (role) => `restart ${role} on peer-2 (it reads its renewed certificate at startup)`,
     ),
   );
 });
@@ -69,7 +69,7 @@ test("a coordinator that an older release left on Pulsar's host is stopped in th
   const left: Drift = { ...container("peer-2", "coord"), expected: NOTHING };
   expect(titles(fix([left]))).toEqual([
     CHECK,
-    "stop coord on peer-2: what they serve moves to other peers first",
+    "stop coord on peer-2: they are drained to other peers first",
     VERIFY,
   ]);
   expect(work(fix([left], { sessionTtlSeconds: 20 })).slice(-2)).toEqual([

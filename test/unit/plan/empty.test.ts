@@ -129,7 +129,7 @@ describe("parity, which by default is that of the first pool", () => {
 });
 
 describe("refuses", () => {
-  const back = "put the old value back";
+  const back = "restore the old value";
 
   test("to remove a pool and add another one in one change", () => {
     const message = `storage.pools: cannot remove the pool of peer-4, peer-5 and add another one in one change: add the new pool first, and remove the old one in a change after that; ${back}`;

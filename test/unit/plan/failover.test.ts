@@ -36,17 +36,17 @@ test("a failover keeps the lost host as a peer, and has no steps on it", () => {
     expect.stringMatching(/^write on peer-1(,peer-3)?$/),
   ]);
   expect(titles(found)[0]).toBe(
-    "see that every peer but peer-2 and component is healthy, and that reads and writes work",
+    "check that every peer but peer-2 and component is healthy, and that reads and writes work",
   );
   expect(found.steps.flatMap(({ kind, peers }) => (kind === "commit" ? [] : peers))).not.toContain("peer-2");
-  expect(warned(found).join()).toContain("what Pulsar held on peer-2 (198.18.0.12) is given up");
+  expect(warned(found).join()).toContain("what Pulsar held on peer-2 (198.18.0.12) is discarded");
   expect(work(change(GUARDED, OVER, OVER))).toContain("begin pulsar on peer-1,peer-3");
 });
 
 test("refuses lostHost for a peer that stays unless failover was set, and any other change with it", () => {
   expect(refusals(PLAIN, OVER)).toEqual([expect.stringContaining("cannot give up peer-2 and keep its VM")]);
   expect(refusals(GUARDED, { ...OVER, version: "v2.3.4" })).toEqual([
-    expect.stringContaining("cannot start Pulsar on peer-3 and change more while peer-2 is away"),
+    expect.stringContaining("cannot start Pulsar on peer-3 and change more while peer-2 is down"),
   ]);
 });
 

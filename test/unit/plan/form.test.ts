@@ -9,7 +9,7 @@ test("lists all steps for three peers, and what the cluster will survive", () =>
     "wait for etcd: 3 members, quorum of 2",
     "limit Milvus to by-dev/ in etcd",
     "wait for MinIO: 1 pool of 3 peers x 4 drives, parity 4; reads survive the loss of 1 peer, writes of 1",
-    "make bucket milvus-bucket and a MinIO user for Milvus that sees no other",
+    "create bucket milvus-bucket and a MinIO user for Milvus restricted to it",
     "wait for Pulsar on peer-2",
     "wait for Milvus v2.3.5 roles on peer-1, peer-2, peer-3",
     "replace Milvus' well-known root password",

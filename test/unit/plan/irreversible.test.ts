@@ -48,5 +48,5 @@ test("data that only the lost Pulsar had doesn't come back", () => {
   });
   const exchanged = peers(3).map((p) => (p.name === "peer-2" ? { ...p, address: "198.18.0.99" } : p));
   const [begin] = lasting(on("peer-2"), { ...on("peer-3", "peer-2"), peers: exchanged });
-  expect(begin).toEqual(["begin pulsar", "what was acknowledged, and was in the Pulsar of peer-2 alone"]);
+  expect(begin).toEqual(["begin pulsar", "acknowledged writes that were only in Pulsar on peer-2"]);
 });

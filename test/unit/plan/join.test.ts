@@ -32,7 +32,7 @@ describe("one more peer", () => {
       CHECK,
       "send peer-4 (198.18.0.14) the cluster's settings and secrets",
       `pull quay.io/coreos/etcd:v3.5.36 and ${IMAGES} on peer-4, before anything stops`,
-      "add peer-4 to etcd, with a vote once it has caught up: 3 members, quorum of 2 → 4 members, quorum of 3",
+      "add peer-4 to etcd as a learner, and promote it once it has caught up: 3 members, quorum of 2 → 4 members, quorum of 3",
       `start etcd, ${MILVUS} on peer-4`,
       `write nginx.conf on ${ALL}, and reload nginx`,
       tried(4),
@@ -98,9 +98,9 @@ describe("a join that stopped halfway", () => {
     expect(titles(back)).toEqual([
       CHECK,
       `write nginx.conf on ${ALL}, and reload nginx`,
-      `stop ${MILVUS} on peer-4: what they serve moves to other peers first`,
-      "take peer-4 out of etcd: 4 members, quorum of 3 → 3 members, quorum of 2",
-      "let peer-4 go: its containers are removed, its data stays on the VM",
+      `stop ${MILVUS} on peer-4: they are drained to other peers first`,
+      "remove peer-4 from etcd: 4 members, quorum of 3 → 3 members, quorum of 2",
+      "decommission peer-4: its containers are removed, its data stays on the VM",
       VERIFY,
       COMMIT,
     ]);
@@ -143,7 +143,7 @@ describe("a second pool", () => {
     expect(work(back)[0]).toBe("restart minio on peer-1,peer-2,peer-3");
     expect(warned(back)).toEqual([
       UNFINISHED,
-      "warning storage.pools: the pool of peer-4, peer-5 goes again: what was stored in it since the change began is lost",
+      "warning storage.pools: the pool of peer-4, peer-5 is removed again: what was stored in it since the change began is lost",
     ]);
     expect(warned(change({}, two, two))).not.toContainEqual(expect.stringContaining("is lost"));
   });

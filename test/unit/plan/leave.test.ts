@@ -24,9 +24,9 @@ describe("a peer that leaves", () => {
     expect(titles(found)).toEqual([
       CHECK,
       `write nginx.conf on ${ALL}, and reload nginx`,
-      `stop ${MILVUS} on peer-4: what they serve moves to other peers first`,
-      "take peer-4 out of etcd: 4 members, quorum of 3 → 3 members, quorum of 2",
-      "let peer-4 go: its containers are removed, its data stays on the VM",
+      `stop ${MILVUS} on peer-4: they are drained to other peers first`,
+      "remove peer-4 from etcd: 4 members, quorum of 3 → 3 members, quorum of 2",
+      "decommission peer-4: its containers are removed, its data stays on the VM",
       VERIFY,
       COMMIT,
     ]);
@@ -69,7 +69,7 @@ describe("a peer that leaves", () => {
 
   test("of the last two takes etcd's quorum down to one", () => {
     expect(titles(change(few(2), few(1)))).toContain(
-      "take peer-2 out of etcd: 2 members, quorum of 2 → 1 member, quorum of 1",
+      "remove peer-2 from etcd: 2 members, quorum of 2 → 1 member, quorum of 1",
     );
   });
 });
@@ -94,7 +94,7 @@ describe("the second of seven peers", () => {
     ]);
     expect(titles(found)[1]).toMatch(/^pull \S*etcd\S* on peer-6, before anything stops$/);
     expect(titles(found)[2]).toMatch(/→ 6 members, quorum of 4$/);
-    expect(titles(found)[6]).toBe("take peer-2 out of etcd: 6 members, quorum of 4 → 5 members, quorum of 3");
+    expect(titles(found)[6]).toBe("remove peer-2 from etcd: 6 members, quorum of 4 → 5 members, quorum of 3");
   });
 
   test("joins again when that is undone, and the sixth leaves etcd", () => {
@@ -109,7 +109,7 @@ describe("the second of seven peers", () => {
     ]);
     expect(titles(back).filter((title) => / members, /.test(title))).toEqual([
       expect.stringMatching(/6 members, quorum of 4$/),
-      "take peer-6 out of etcd: 6 members, quorum of 4 → 5 members, quorum of 3",
+      "remove peer-6 from etcd: 6 members, quorum of 4 → 5 members, quorum of 3",
     ]);
   });
 });

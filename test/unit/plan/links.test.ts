@@ -7,11 +7,11 @@ test("shows what is open without a firewall", () => {
   expect(links(spec())).toEqual([
     "clients to Milvus: user and password, no TLS",
     "among Milvus' roles: no TLS",
-    "Milvus to etcd: mutual TLS, as a user that sees by-dev/ alone",
+    "Milvus to etcd: mutual TLS, as a user restricted to by-dev/",
     "etcd members and daemons: mutual TLS",
-    "Milvus to MinIO: TLS, as a user that sees bucket milvus-bucket alone",
+    "Milvus to MinIO: TLS, as a user restricted to bucket milvus-bucket",
     "Milvus to Pulsar: mutual TLS from peer to peer, by a token",
-    "our ports: open to everybody who can reach the peers",
+    "our ports: open to anyone who can reach the peers",
   ]);
 });
 
@@ -25,9 +25,9 @@ test("shows a cluster with everything protected", () => {
   expect(links(spec({ version: "v2.6.22", queue: undefined, security }))).toEqual([
     "clients to Milvus: user and password, mutual TLS",
     "among Milvus' roles: TLS",
-    "Milvus to etcd: mutual TLS, as a user that sees by-dev/ and woodpecker/ alone",
+    "Milvus to etcd: mutual TLS, as a user restricted to by-dev/ and woodpecker/",
     "etcd members and daemons: mutual TLS",
-    "Milvus to MinIO: TLS, as a user that sees bucket milvus-bucket alone",
+    "Milvus to MinIO: TLS, as a user restricted to bucket milvus-bucket",
     "our ports: internal ports for peers only; client ports for 10.0.0.0/8; daemons for peers only",
   ]);
 });
@@ -42,11 +42,11 @@ test("shows unprotected external services in capitals", () => {
   });
   expect(links(open)).toEqual([
     "clients to Milvus: NO password, no TLS",
-    "Milvus to etcd: mutual TLS, as a user that sees by-dev/ alone",
+    "Milvus to etcd: mutual TLS, as a user restricted to by-dev/",
     "etcd members and daemons: mutual TLS",
     "Milvus to s3.example: NO TLS, by the VM's role",
     "Milvus to Pulsar: NO TLS, WITHOUT a token",
-    "our ports: open to everybody who can reach the peers",
+    "our ports: open to anyone who can reach the peers",
   ]);
 });
 

@@ -41,8 +41,8 @@ test("the first step restores everything that is missing", () => {
   ]);
   expect(titles(drift)).toEqual([
     `restore what is missing on peer-2: ${SECRETS_FILE}, /var/lib/milvus-onprem/minio/drive2, the container of etcd`,
-    expect.stringMatching(/^see that every peer/),
-    "have MinIO rebuild what the new drives of peer-2 lack",
+    expect.stringMatching(/^check that every peer/),
+    "heal the new MinIO drives of peer-2",
     expect.stringMatching(/^test inserts/),
   ]);
 });
@@ -51,7 +51,7 @@ test("lost data of etcd and Pulsar needs steps of its own", () => {
   const paths = new Set(all.filter((path) => !/\/(etcd|pulsar)(\/|$)/.test(path)));
   const [, , etcd, pulsar] = titles(lostBelongings(spec, second!, paths));
   expect(etcd).toBe(
-    "give peer-2 a new member of etcd, because the data of the old one is gone: 3 members, quorum of 2",
+    "give peer-2 a new etcd member, because the data of the old one is gone: 3 members, quorum of 2",
   );
   expect(pulsar).toMatch(/^start Pulsar empty on peer-2, because its data is gone/);
 });

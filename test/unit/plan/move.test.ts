@@ -16,7 +16,7 @@ test("Pulsar moves with all its data, and a coordinator moves to its old host", 
   expect(found.steps.at(-3)!.services).toEqual(["coord"]);
   expect(titles(found)).toContain("start coord on peer-2 (it is new there)");
   expect(titles(found)).toContain(
-    "move Pulsar from peer-2 to peer-3: stop it, copy all that it holds, start it there, and point nginx to it on every peer",
+    "move Pulsar from peer-2 to peer-3: stop it, copy its data, start it there, and point nginx to it on every peer",
   );
   expect(found.steps.find(({ kind }) => kind === "movePulsar")!.why).toEqual([
     "queue.pulsarSingleton.host: peer-2 → peer-3",
@@ -26,7 +26,7 @@ test("Pulsar moves with all its data, and a coordinator moves to its old host", 
 test("the plan warns that writes stop, and says that nothing acknowledged is lost", () => {
   expect(warned(change(on("peer-2"), on("peer-3")))).toEqual([
     expect.stringMatching(
-      /^warning : while "move Pulsar from peer-2 to peer-3: .*" runs, writes stop: no write is accepted, and reads that are not eventually consistent wait, while its data is copied .*; nothing that was acknowledged is lost$/,
+      /^warning : while "move Pulsar from peer-2 to peer-3: .*" runs, writes stop: no write is accepted, and reads that are not eventually consistent wait, while its data is copied .*; no acknowledged write is lost$/,
     ),
   ]);
 });
@@ -53,16 +53,16 @@ test("a move that stopped halfway is undone by moving back", () => {
 describe("refuses to move Pulsar", () => {
   test("to a peer that joins in the same change, or from one that leaves in it", () => {
     const says = (from: string, to: string, why: string): string =>
-      `queue.pulsarSingleton.host: cannot move Pulsar from ${from} to ${to} while peers join or leave: ${why}; put the old value back`;
+      `queue.pulsarSingleton.host: cannot move Pulsar from ${from} to ${to} while peers join or leave: ${why}; restore the old value`;
     expect(refusals({ ...of(3), ...on("peer-2") }, { ...of(4), ...on("peer-4") })).toEqual([
-      says("peer-2", "peer-4", "make two changes, one after the other"),
+      says("peer-2", "peer-4", "make two separate changes"),
     ]);
     expect(refusals({ ...of(4), ...on("peer-4") }, { ...of(3), ...on("peer-2") })).toEqual([
       says(
         "peer-4",
         "peer-2",
-        "no other peer has its data, so move it first; if that VM is lost for good with its disk, " +
-          'set queue.pulsarSingleton.lostHost: "peer-4" to give up the data',
+        "no other peer has its data, so move it first; if that VM is permanently lost with its disk, " +
+          'set queue.pulsarSingleton.lostHost: "peer-4" to discard the data',
       ),
     ]);
   });
@@ -78,7 +78,7 @@ describe("refuses to move Pulsar", () => {
     const dataDirs = { pulsar: "/fast/pulsar" };
     expect(refusals(on("peer-2", { dataDirs }), on("peer-3", { dataDirs }))).toEqual([
       "queue.pulsarSingleton.host: cannot move Pulsar from peer-2 to peer-3: dataDirs.pulsar is prepared only on the current host; " +
-        "moving it comes with a later release; put the old value back",
+        "moving it is not supported yet; restore the old value",
     ]);
   });
 });

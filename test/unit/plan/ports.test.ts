@@ -46,6 +46,6 @@ test("a new load balancer port needs no such step, and a port that nobody uses i
 test("refuses other changes along with a port change", () => {
   const found = planChange(spec(), spec({ ports: { milvus: 19600 }, version: "v2.3.4" })).refusals;
   expect(found.map(({ path, message }) => `${path}: ${message}`)).toEqual([
-    "ports: cannot change ports together with anything else: change the ports first, or last; put the old value back",
+    "ports: cannot change ports together with anything else: change the ports first, or last; restore the old value",
   ]);
 });

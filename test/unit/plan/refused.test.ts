@@ -14,13 +14,13 @@ const pool = poolOf(names(1, 3));
 const host = (name: string, more: object = {}): ClusterSpecInput["queue"] => ({
   pulsarSingleton: { host: name, ...more },
 });
-const back = "put the old value back";
-const poolForLife = "a MinIO pool keeps its hosts, drives and parity for life";
-const otherQueue = "data that is only in the old queue would be lost; moving it comes with a later release";
-const letIn = "changing authentication and TLS comes with a later release";
-const reached = "changing how Milvus connects to its queue comes with a later release";
+const back = "restore the old value";
+const poolForLife = "a MinIO pool's hosts, drives and parity are immutable";
+const otherQueue = "data that is only in the old queue would be lost; moving it is not supported yet";
+const letIn = "changing authentication and TLS is not supported yet";
+const reached = "changing how Milvus connects to its queue is not supported yet";
 const olderLine =
-  "an older line can't read what a newer one has written. To go back, form a new cluster of the older line, and restore a backup of data " +
+  "an older release series can't read what a newer one has written. To roll back, create a new cluster of the older series, and restore a backup of data " +
   "that was made before the upgrade (docs/concepts/backup-data.md)";
 const of = "of a formed cluster";
 const drives = [1, 2, 3, 4].map((n) => `/mnt/disk${n}`);
@@ -88,7 +88,7 @@ const cases: [title: string, after: Partial<ClusterSpecInput>, expected: string[
     "S3 instead of pools",
     { storage: { s3: { endpoint: "https://s3.example" } } },
     [
-      `storage: cannot change where objects are stored ${of} from "pools" to "s3": moving stored objects comes with a later release; ${back}`,
+      `storage: cannot change where objects are stored ${of} from "pools" to "s3": moving stored objects is not supported yet; ${back}`,
     ],
   ],
   [
@@ -109,7 +109,7 @@ const cases: [title: string, after: Partial<ClusterSpecInput>, expected: string[
     "a data directory, but not a memory limit",
     { dataDirs: { etcd: "/fast/etcd" }, resources: { query: { memoryMb: 4096 } } },
     [
-      `dataDirs.etcd: cannot change dataDirs.etcd ${of} from its default to "/fast/etcd": moving the data comes with a later release; ${back}`,
+      `dataDirs.etcd: cannot change dataDirs.etcd ${of} from its default to "/fast/etcd": moving the data is not supported yet; ${back}`,
     ],
   ],
   [
@@ -123,14 +123,14 @@ const cases: [title: string, after: Partial<ClusterSpecInput>, expected: string[
     "a port",
     { ports: { etcdClient: 22379 } },
     [
-      `ports.etcdClient: cannot change ports.etcdClient ${of} from 2379 to 22379: etcd's members and the daemons find each other by it; form the cluster with the port that you want; ${back}`,
+      `ports.etcdClient: cannot change ports.etcdClient ${of} from 2379 to 22379: etcd's members and the daemons find each other by it; create the cluster with the port that you want; ${back}`,
     ],
   ],
   [
     "the data root",
     { dataRoot: "/srv/milvus" },
     [
-      `dataRoot: cannot change dataRoot ${of} from "/var/lib/milvus-onprem" to "/srv/milvus": moving the data comes with a later release; ${back}`,
+      `dataRoot: cannot change dataRoot ${of} from "/var/lib/milvus-onprem" to "/srv/milvus": moving the data is not supported yet; ${back}`,
     ],
   ],
 ];
@@ -142,7 +142,7 @@ test.each(cases)("refused: %s", (_title, after, expected) => {
 test("refuses another S3 endpoint at its own attribute", () => {
   const s3 = (endpoint: string): Partial<ClusterSpecInput> => ({ storage: { s3: { endpoint } } });
   expect(refusals(s3("http://s3.example"), s3("https://s3.example"))).toEqual([
-    `storage.s3.endpoint: cannot change storage.s3.endpoint ${of} from "https://s3.example:443" to "http://s3.example:80": moving stored objects comes with a later release; ${back}`,
+    `storage.s3.endpoint: cannot change storage.s3.endpoint ${of} from "https://s3.example:443" to "http://s3.example:80": moving stored objects is not supported yet; ${back}`,
   ]);
 });
 
@@ -163,7 +163,7 @@ test("refuses to turn a cluster into a standalone one", () => {
     queue: host("peer-1"),
   });
   expect(refusals(one("standalone"), one("cluster"))).toEqual([
-    `mode: cannot change mode ${of} from "cluster" to "standalone": standalone and cluster keep their logs in different places; form another cluster, and move the collections; ${back}`,
+    `mode: cannot change mode ${of} from "cluster" to "standalone": standalone and cluster keep their logs in different places; create another cluster, and move the collections; ${back}`,
   ]);
 });
 

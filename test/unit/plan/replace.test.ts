@@ -15,9 +15,9 @@ describe("a peer's new VM at another address", () => {
   test("joins etcd after the dead member is removed", () => {
     expect(refusals).toEqual([]);
     expect(titles.slice(1, 2)).toEqual(["send peer-3 (198.18.0.99) the cluster's settings and secrets"]);
-    expect(titles.filter((title) => /(of|to) etcd/.test(title))).toEqual([
-      "take peer-3 at 198.18.0.13 out of etcd: 3 members, quorum of 2 → 2 members, quorum of 2",
-      "add peer-3 to etcd, with a vote once it has caught up: 2 members, quorum of 2 → 3 members, quorum of 2",
+    expect(titles.filter((title) => /(from|to) etcd/.test(title))).toEqual([
+      "remove peer-3 at 198.18.0.13 from etcd: 3 members, quorum of 2 → 2 members, quorum of 2",
+      "add peer-3 to etcd as a learner, and promote it once it has caught up: 2 members, quorum of 2 → 3 members, quorum of 2",
     ]);
   });
 
@@ -31,7 +31,7 @@ describe("a peer's new VM at another address", () => {
   test("has its drives rebuilt before the change ends, so that the next VM can be replaced", () => {
     const kinds = steps.map(({ kind }) => kind);
     expect(kinds.slice(kinds.indexOf("start"))).toEqual(["start", "write", "heal", "verify", "commit"]);
-    expect(titles).toContain("have MinIO rebuild what the new drives of peer-3 lack");
+    expect(titles).toContain("heal the new MinIO drives of peer-3");
   });
 
   test("restarts nothing else on other peers, and needs no step on the old VM", () => {
@@ -51,11 +51,11 @@ describe("a peer's new VM at the same address", () => {
 
   test("joins etcd and the pool without a restart of MinIO on other peers", () => {
     expect(refusals).toEqual([]);
-    expect(titles.filter((title) => /(of|to) etcd/.test(title))).toEqual([
-      "take peer-3 at 198.18.0.13 out of etcd: 3 members, quorum of 2 → 2 members, quorum of 2",
-      "add peer-3 to etcd, with a vote once it has caught up: 2 members, quorum of 2 → 3 members, quorum of 2",
+    expect(titles.filter((title) => /(from|to) etcd/.test(title))).toEqual([
+      "remove peer-3 at 198.18.0.13 from etcd: 3 members, quorum of 2 → 2 members, quorum of 2",
+      "add peer-3 to etcd as a learner, and promote it once it has caught up: 2 members, quorum of 2 → 3 members, quorum of 2",
     ]);
-    expect(titles).toContain("have MinIO rebuild what the new drives of peer-3 lack");
+    expect(titles).toContain("heal the new MinIO drives of peer-3");
     expect(steps.filter(({ kind }) => kind.startsWith("restart"))).toEqual([]);
     expect(steps.filter(({ kind }) => kind === "stop" || kind === "dismiss")).toEqual([]);
   });
@@ -85,9 +85,9 @@ describe("a third VM, after the second one died while it joined", () => {
     const { steps, refusals } = planChange(before, to, second);
     expect(refusals).toEqual([]);
     expect(steps.map(({ name }) => name)).toEqual(planChange(before, to).steps.map(({ name }) => name));
-    expect(steps.map(({ title }) => title).filter((title) => /(of|to) etcd/.test(title))).toEqual([
-      "take peer-3 at 198.18.0.13 and 198.18.0.98 out of etcd: 3 members, quorum of 2 → 2 members, quorum of 2",
-      "add peer-3 to etcd, with a vote once it has caught up: 2 members, quorum of 2 → 3 members, quorum of 2",
+    expect(steps.map(({ title }) => title).filter((title) => /(from|to) etcd/.test(title))).toEqual([
+      "remove peer-3 at 198.18.0.13 and 198.18.0.98 from etcd: 3 members, quorum of 2 → 2 members, quorum of 2",
+      "add peer-3 to etcd as a learner, and promote it once it has caught up: 2 members, quorum of 2 → 3 members, quorum of 2",
     ]);
   });
 
@@ -96,9 +96,9 @@ describe("a third VM, after the second one died while it joined", () => {
       spec({ peers: [...peers(3), { name: "peer-4", address }], storage: pool(names(1, 3)) });
     const { steps, refusals } = planChange(before, four("198.18.0.99"), four("198.18.0.14"));
     expect(refusals).toEqual([]);
-    expect(steps.map(({ title }) => title).filter((title) => /(of|to) etcd/.test(title))).toEqual([
-      "take peer-4 at 198.18.0.14 out of etcd: 4 members, quorum of 3 → 3 members, quorum of 2",
-      "add peer-4 to etcd, with a vote once it has caught up: 3 members, quorum of 2 → 4 members, quorum of 3",
+    expect(steps.map(({ title }) => title).filter((title) => /(from|to) etcd/.test(title))).toEqual([
+      "remove peer-4 at 198.18.0.14 from etcd: 4 members, quorum of 3 → 3 members, quorum of 2",
+      "add peer-4 to etcd as a learner, and promote it once it has caught up: 3 members, quorum of 2 → 4 members, quorum of 3",
     ]);
   });
 

@@ -71,10 +71,10 @@ describe("an upgrade to 2.6, which has streaming nodes", () => {
   const shown = titles(found);
 
   test("replaces all coordinators at once, nodes and proxies one by one", () => {
-    expect(shown.filter((title) => !/^(check|see that|write|record|test)/.test(title))).toEqual([
+    expect(shown.filter((title) => !/^(check|write|record|test)/.test(title))).toEqual([
       expect.stringMatching("^pull milvusdb/milvus:v2.6.27 "),
-      `take a snapshot of etcd, to be kept on ${ALL}, and back up all data into the cluster's own bucket, and verify it`,
-      "let Milvus read and write woodpecker/ in etcd, too",
+      `take an etcd snapshot, to be kept on ${ALL}, and back up all data into the cluster's own bucket, and verify it`,
+      "grant Milvus read and write access to woodpecker/ in etcd, too",
       `replace the coordinators on ${ALL}, all at once, and index nodes by streaming nodes (v2.5.27 → v2.6.27)`,
       expect.stringMatching(/^restart querynode on .*, one at a time/),
       expect.stringMatching(/^restart datanode on .*, one at a time/),
@@ -88,7 +88,7 @@ describe("an upgrade to 2.6, which has streaming nodes", () => {
     ]);
     expect(warned(found)).toEqual([
       expect.stringMatching(
-        /^warning version: once the first coordinator of v2\.6\.27 leads, there is no way back/,
+        /^warning version: once the first coordinator of v2\.6\.27 is active, a rollback/,
       ),
       expect.stringMatching(/^warning : while "replace the coordinators/),
     ]);
@@ -97,7 +97,7 @@ describe("an upgrade to 2.6, which has streaming nodes", () => {
 
 test("a plan of several legs shows each step with its version", () => {
   const shown = titles(planRoute(at("v2.3.5"), at("v3.0.5")));
-  expect(shown[0]).toMatch(/^v2\.5\.27: see that/);
+  expect(shown[0]).toMatch(/^v2\.5\.27: check that/);
   expect([...new Set(shown.map((title) => title.split(":")[0]))]).toEqual(["v2.5.27", "v2.6.27", "v3.0.5"]);
 });
 
@@ -137,8 +137,8 @@ describe("a switch from Pulsar to Milvus' own log", () => {
 
   test("begins with a backup, and ends with a stop of Pulsar", () => {
     const shown = titles(planRoute(at("v2.6.27"), at("v2.6.27", log)));
-    expect(shown.filter((title) => !/^(check|see that|write|record|test|restart)/.test(title))).toEqual([
-      `take a snapshot of etcd, to be kept on ${ALL}, and back up all data into the cluster's own bucket, and verify it`,
+    expect(shown.filter((title) => !/^(check|write|record|test|restart)/.test(title))).toEqual([
+      `take an etcd snapshot, to be kept on ${ALL}, and back up all data into the cluster's own bucket, and verify it`,
       "have Milvus write to its own log, Woodpecker, instead of Pulsar",
       "stop pulsar on peer-2: Milvus has a log of its own",
     ]);

@@ -15,15 +15,15 @@ import {
 
 const NEW: Overrides = { secretsGeneration: 2 };
 const ROOT =
-  `warning : "give Milvus' root its new password, and remove Milvus' old user from MinIO": ` +
-  "who is root in Milvus is refused with the old password from then on; other users notice nothing";
+  `warning : "rotate Milvus' root password, and remove Milvus' old user from MinIO": ` +
+  "root logins to Milvus with the old password are rejected from then on; other users are unaffected";
 const EXCHANGED = [`grant ${ON_ALL}`, `restart minio ${ON_ALL}`, ...ROLES.map(restarted), `revoke ${ON_ALL}`];
 
 test("new secrets are added before the roles restart, and the old ones revoked after that", () => {
   const found = change({}, NEW);
   expect(work(found)).toEqual(EXCHANGED);
   expect(warned(found)).toEqual([ROOT]);
-  expect(titles(found)).toContain("let Milvus' new user into its bucket of MinIO, beside the old one");
+  expect(titles(found)).toContain("grant Milvus' new MinIO user access to its bucket, alongside the old one");
   expect(found.steps.find(({ name }) => name === "restart querynode")!.why).toEqual([
     "minio.accessKeyID: (sensitive) → (sensitive, generation 2)",
     "minio.secretAccessKey: (sensitive) → (sensitive, generation 2)",
@@ -73,9 +73,9 @@ describe("backups", () => {
       why: ["backups.target: one/vectors at s3.example:443 → two/vectors at s3.example:443"],
     });
     expect(warned(found)).toEqual([
-      "warning backups.target: backups are made in two/vectors at s3.example:443 from then on. Those in one/vectors at " +
-        "s3.example:443 stay there, and nothing lists or deletes them any more: export-backup, before the change, and " +
-        "import-backup after it take one along",
+      "warning backups.target: backups are created in two/vectors at s3.example:443 from then on. Those in one/vectors at " +
+        "s3.example:443 stay there, and nothing lists or deletes them any more: to migrate one, run export-backup before the change and " +
+        "import-backup after it",
     ]);
   });
 
@@ -106,7 +106,7 @@ describe("backups", () => {
   test("going back to the cluster's own bucket needs no test of a target", () => {
     const found = change(at("one"), { backupSecrets: "1a2b3c4d" });
     expect(found.steps.map(({ kind }) => kind)).toEqual(["check", "verify", "commit"]);
-    expect(warned(found).join()).toContain("backups are made in the cluster's own bucket from then on");
+    expect(warned(found).join()).toContain("backups are created in the cluster's own bucket from then on");
   });
 
   test("a new schedule is only recorded", () => {

@@ -16,7 +16,7 @@ test("etcd restarts one member at a time, and then the object store on all peers
   const found = change(BEFORE, {});
   expect(titles(found).slice(1, -2)).toEqual([
     `pull ${ETCD} and ${SILO} on ${ALL}, before anything stops`,
-    `take a snapshot of etcd, to be kept on ${ALL}`,
+    `take an etcd snapshot, to be kept on ${ALL}`,
     `restart etcd on ${ALL}, one at a time, its leader last (image: quay.io/coreos/etcd:v3.5.21 → ${ETCD})`,
     `restart minio on ${ALL}, all at once (image: ${MINIO} → ${SILO})`,
   ]);
@@ -26,7 +26,7 @@ test("etcd restarts one member at a time, and then the object store on all peers
 test("refuses an older release of the object store, under either of its names", () => {
   const older = refusals(planChange(spec(), spec({ images: { minio: MINIO } })));
   expect(older).toEqual([
-    `images.minio: cannot change images.minio of a formed cluster from "${SILO}" to "${MINIO}": an older release must not read what a newer one has written; put the old value back`,
+    `images.minio: cannot change images.minio of a formed cluster from "${SILO}" to "${MINIO}": an older release must not read what a newer one has written; restore the old value`,
   ]);
   const old = "registry.example:5000/pgsty/silo:RELEASE.2026-09-16T00-00-00Z";
   expect(refusals(planChange(spec(), spec({ images: { minio: old } })))).toHaveLength(1);

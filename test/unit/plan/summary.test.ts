@@ -9,7 +9,7 @@ test("three peers with four drives", () => {
   expect(summary(spec())).toEqual([
     "etcd: 3 members, survives the loss of 1",
     "MinIO: 1 erasure set of 12 drives on peer-1, peer-2, peer-3, parity 4, 67% of the raw capacity usable; survives the loss of 1 peer for reads, 1 for writes, and in each set of 4 drives for reads, 4 for writes",
-    "Pulsar: one, on peer-2; while that peer is away no write is accepted, and reads are eventually consistent only",
+    "Pulsar: one, on peer-2; while that peer is down no write is accepted, and reads are eventually consistent only",
     `Milvus: coord on 2 of 3 peers, ${OTHERS}; load collections with 1 replica`,
   ]);
 });
@@ -53,8 +53,8 @@ test("one peer with external storage and queue", () => {
   expect(summary(lone)).toEqual([
     "etcd: 1 member, survives the loss of 0",
     "objects: bucket milvus-bucket at s3.example, outside the cluster: as available and durable as that is",
-    "Pulsar: pulsar+ssl://pulsar.example:6651, outside the cluster; writes are accepted while it answers",
-    "Milvus: one process on peer-1; while that peer is away nothing is served",
+    "Pulsar: pulsar+ssl://pulsar.example:6651, outside the cluster; writes are accepted while it is reachable",
+    "Milvus: one process on peer-1; while that peer is down nothing is served",
   ]);
   expect(resilience(lone)).toEqual({ etcdLost: 0 });
 });
@@ -66,7 +66,7 @@ test.each<[QueueInput, string]>([
   ],
   [
     { externalKafka: { brokers: ["k-1:9092", "k-2:9092"] } },
-    "Kafka: k-1:9092, k-2:9092, outside the cluster; writes are accepted while it answers",
+    "Kafka: k-1:9092, k-2:9092, outside the cluster; writes are accepted while it is reachable",
   ],
 ])("queue %j", (queue, line) => {
   expect(summary(spec({ version: "v2.6.22", queue }))[2]).toBe(line);
@@ -133,7 +133,7 @@ describe("what is lost already", () => {
   test("is named in the summary and in the plan's warning", () => {
     const drives = [drive("peer-1", 1)];
     const text = summary(spec(), { etcd: ["peer-3"], drives }).join("\n");
-    expect(text).toContain("survives the loss of 0 more: peer-3 can't be counted on");
+    expect(text).toContain("survives the loss of 0 more: peer-3 unavailable");
     expect(text).toContain("survives the loss of 0 peers for reads");
     expect(text).toContain("drive /mnt/disk1 is offline on peer-1");
     expect(thinText(spec(), { tolerance: { etcd: 1, reads: 0, writes: 1 }, peers: [{ drives }] })).toBe(

@@ -63,7 +63,7 @@ describe("an unfinished change", () => {
     expect(work(back)).toEqual([`backup ${ON_ALL}`, ...[...ROLES].reverse().map(restarted)]);
     expect(warned(back)).toEqual([
       UNFINISHED,
-      "warning version: Milvus goes back from v2.3.5 to v2.3.4: Milvus doesn't promise that this works",
+      "warning version: Milvus is downgraded from v2.3.5 to v2.3.4: Milvus doesn't guarantee that this works",
     ]);
   });
 });

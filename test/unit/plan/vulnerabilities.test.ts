@@ -17,9 +17,9 @@ const numbers = (input: Partial<ClusterSpecInput>): string[] =>
 
 test("warns once for each program, with all its known holes and what to do", () => {
   expect(warned({ version: "v2.3.5" })).toEqual([
-    "version: Milvus 2.3.5 has known security holes: whoever reaches Milvus can do everything without a password (CVE-2025-64513); whoever " +
-      "reaches a metrics port of Milvus can read and change all data (CVE-2026-26190); whoever reaches a metrics port of Milvus can stop it " +
-      "(CVE-2026-69111). To close them, use 2.5.27 or newer, and " +
+    "version: Milvus 2.3.5 has known vulnerabilities: anyone who can reach Milvus can do everything without a password (CVE-2025-64513); anyone who can " +
+      "reach a Milvus metrics port can read and change all data (CVE-2026-26190); anyone who can reach a Milvus metrics port can stop it " +
+      "(CVE-2026-69111). To fix them, use 2.5.27 or newer, and " +
       'set security.internalPorts to "closed"',
   ]);
 });

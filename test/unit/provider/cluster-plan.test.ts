@@ -138,6 +138,6 @@ test("every plan warns of known security holes, not only the first", async () =>
   const unchanged = await planResource(cluster, { prior, config });
   for (const { errors, warnings } of [created, unchanged]) {
     expect(errors).toEqual([]);
-    expect(warnings.join("\n")).toMatch(/Milvus 2\.3\.5 has known security holes: .*CVE-2025-64513/);
+    expect(warnings.join("\n")).toMatch(/Milvus 2\.3\.5 has known vulnerabilities: .*CVE-2025-64513/);
   }
 });

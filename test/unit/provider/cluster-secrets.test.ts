@@ -147,7 +147,7 @@ describe("secrets of external services", () => {
     const added = await plan({ ...TARGET, ...BACKUP_KEYS });
     expect(added.errors).toEqual([]);
     expect(added.warnings.join()).toMatch(
-      /backups are made in backups\/vectors at backups.example:443 from then on/,
+      /backups are created in backups\/vectors at backups.example:443 from then on/,
     );
     const reach =
       "write to backups/vectors at backups.example:443, read and delete there, from peer-1, peer-2, peer-3";
@@ -158,7 +158,7 @@ describe("secrets of external services", () => {
     });
     for (const { values } of [added, changed]) {
       const [check, second, ...others] = values.rollout as string[];
-      expect([check, second]).toEqual([expect.stringMatching("^see that every peer"), reach]);
+      expect([check, second]).toEqual([expect.stringMatching("^check that every peer"), reach]);
       expect(others.filter((title) => title.startsWith("restart "))).toEqual([]);
       expect(JSON.stringify([values.rollout, values.rendered])).not.toContain("sesame");
     }

@@ -29,7 +29,7 @@ async function update(change: object, o: { before?: object; inForce?: object } =
 const compiled = async (change: object = {}) =>
   compileSpec(withFirewallDefault(specInput((await formed(change)) as never))).spec!;
 const ALL = "peer-1, peer-2, peer-3";
-const CHECK = "see that every peer and component is healthy, and that reads and writes work";
+const CHECK = "check that every peer and component is healthy, and that reads and writes work";
 const VERIFY = `test inserts and searches through the load balancers of ${ALL}`;
 const COMMIT = "record the new spec";
 const WARM = { config: { "queryNode.cache.warmup": "sync" } };
@@ -55,7 +55,7 @@ test("shows which image a new version pulls, and warns of a downgrade", async ()
     `pull milvusdb/milvus:v2.3.4 on ${ALL}, before anything stops`,
   );
   expect(down.warnings).toEqual([
-    "This change is worth a second look: Milvus goes back from v2.3.5 to v2.3.4: Milvus doesn't promise that this works.",
+    "This change needs review: Milvus is downgraded from v2.3.5 to v2.3.4: Milvus doesn't guarantee that this works.",
   ]);
   expect(down.at).toEqual(["version"]);
 });
@@ -115,7 +115,7 @@ describe("a milvus_peer that is recreated under the same name and address", () =
     peers: PEERS.map((p, i) => ({ ...p, peer_id: i === 2 ? last : `c1/peer-${i + 1}` })),
   });
   const first = ids("c1/peer-3");
-  const OUT = "take peer-3 at 198.18.0.13 out of etcd: 3 members, quorum of 2 → 2 members, quorum of 2";
+  const OUT = "remove peer-3 at 198.18.0.13 from etcd: 3 members, quorum of 2 → 2 members, quorum of 2";
 
   test("is a new VM: the plan shows its steps before its id is known", async () => {
     const { values, errors } = await update(ids(UNKNOWN), { before: first });
@@ -193,7 +193,7 @@ test("continues an unfinished change, even if nothing in the program has changed
   expect(back.values.rollout).toEqual(restart("sync → nothing"));
   expect(back.values.generation).toBe(UNKNOWN);
   expect(back.warnings).toEqual([
-    "This change is worth a second look: an earlier change is unfinished: this change includes what it has changed.",
+    "This change needs review: an earlier change is unfinished: this change includes what it has changed.",
   ]);
   const on = await update({}, { before: WARM, inForce });
   expect(on.values.rollout).toEqual(restart("nothing → sync"));
@@ -213,7 +213,7 @@ test.each<[string, object, string, string]>([
   const { errors, at: shown, values, prior } = await update(change);
   expect(errors).toHaveLength(1);
   expect(errors[0]).toMatch(
-    /^A formed cluster cannot be changed this way: cannot change .*put the old value back\.$/,
+    /^A formed cluster cannot be changed this way: cannot change .*restore the old value\.$/,
   );
   expect(errors[0]).toContain(words);
   expect(shown).toEqual([at]);
@@ -264,7 +264,7 @@ describe("a state of an earlier release", () => {
     const config = { ...CONFIG, ...before, ...change } as unknown as Fields;
     const prior: Fields = {
       ...(await formed(before)),
-      links: ["our ports: open to everybody who can reach the peers"],
+      links: ["our ports: open to anyone who can reach the peers"],
     };
     return { prior, ...(await planResource(cluster, { prior, config, private: {} })) };
   };

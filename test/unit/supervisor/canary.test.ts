@@ -11,8 +11,8 @@ import { Rules } from "./support";
 
 const START = Date.parse("2026-03-01T12:00:00Z");
 const OK: Findings = {};
-const NO_WRITES: Findings = { write: "no answer in time" };
-const NOTHING: Findings = { read: "no answer in time", write: "no answer in time" };
+const NO_WRITES: Findings = { write: "no response in time" };
+const NOTHING: Findings = { read: "no response in time", write: "no response in time" };
 
 /** What a peer makes of its probes, which are five seconds apart. */
 function observer() {
@@ -22,7 +22,7 @@ function observer() {
   const probes = (count: number, findings: Findings | undefined): string[] =>
     Array.from({ length: count }).flatMap(() => {
       ms += 5_000;
-      const found = findings ? { findings } : { unclear: "Milvus refuses root's password" };
+      const found = findings ? { findings } : { unclear: "Milvus rejects root's password" };
       canary = afterProbe(canary, found, { ms, at: new Date(START + ms).toISOString() });
       return rules.at(ms, { canary });
     });
@@ -48,7 +48,7 @@ test("there is one alert after 15 s, and one when clients can read and write aga
   probes(1, OK);
   expect(probes(2, NO_WRITES)).toEqual([]);
   expect(probes(10, NO_WRITES)).toEqual([
-    'SERVICE_DOWN_ALERT node=peer-1 cannot=write down_for=15s reason="no answer in time"',
+    'SERVICE_DOWN_ALERT node=peer-1 cannot=write down_for=15s reason="no response in time"',
   ]);
   expect(probes(3, OK)).toEqual(["SERVICE_UP_ALERT node=peer-1 was_down=65s"]);
 });
@@ -58,7 +58,7 @@ test("there is another alert when reads fail, too, but none when only one of the
   probes(1, OK);
   probes(4, NO_WRITES);
   expect(probes(4, NOTHING)).toEqual([
-    'SERVICE_DOWN_ALERT node=peer-1 cannot="read and write" down_for=35s reason="no answer in time"',
+    'SERVICE_DOWN_ALERT node=peer-1 cannot="read and write" down_for=35s reason="no response in time"',
   ]);
   expect(probes(4, NO_WRITES)).toEqual([]);
   expect(probes(1, OK)).toHaveLength(1);
@@ -91,9 +91,9 @@ test("if probes are inconclusive for a minute, status and an alert say why", () 
   const { probes, error } = observer();
   expect([probes(12, undefined), error()]).toEqual([[], undefined]);
   expect(probes(12, undefined)).toEqual([
-    `PROBE_DOWN_ALERT node=peer-1 down_for=60s reason="Milvus refuses root's password"`,
+    `PROBE_DOWN_ALERT node=peer-1 down_for=60s reason="Milvus rejects root's password"`,
   ]);
-  expect(error()).toBe("Milvus refuses root's password");
+  expect(error()).toBe("Milvus rejects root's password");
   expect([probes(2, OK), error()]).toEqual([["PROBE_UP_ALERT node=peer-1 was_down=120s"], undefined]);
 });
 

@@ -143,11 +143,9 @@ describe("a component that is unhealthy", () => {
 
   test("while other peers are down that it needs: it keeps running until they are back", () => {
     const peer = new Peer();
-    peer.options = { missing: new Map([["etcd", "a quorum of etcd: 1 of 3 peers answer"]]) };
+    peer.options = { missing: new Map([["etcd", "etcd quorum: 1 of 3 peers answer"]]) };
     for (let i = 0; i < 100; i++) expect(peer.look([unhealthy("etcd"), unhealthy("proxy")])).toEqual([]);
-    expect(peer.said.at(-1)).toBe(
-      "etcd: waits for a quorum of etcd: 1 of 3 peers answer; proxy: waits for etcd",
-    );
+    expect(peer.said.at(-1)).toBe("etcd: waits for etcd quorum: 1 of 3 peers answer; proxy: waits for etcd");
     expect(peer.alerts).toEqual([]);
   });
 

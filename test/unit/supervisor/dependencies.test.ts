@@ -25,7 +25,7 @@ test("with one of three peers down, there is still a quorum", async () => {
 
 test("with two of three peers down, etcd and Milvus' roles wait", async () => {
   const found = await missing("peer-1", ["198.18.0.13"], ["peer-2", "peer-3"]);
-  expect(found.etcd).toBe("a quorum of etcd: 1 of 3 peers respond");
+  expect(found.etcd).toBe("etcd quorum: 1 of 3 peers respond");
   expect(found.proxy).toBe(found.etcd);
   expect(found.nginx).toBeUndefined();
 });
@@ -36,7 +36,7 @@ test("without Pulsar, roles on other peers wait, while its own peer checks the c
 });
 
 test("without a quorum of MinIO's drives, the roles wait", async () => {
-  expect((await missing("peer-1", ["/minio/"])).datanode).toBe("the quorum of MinIO's drives");
+  expect((await missing("peer-1", ["/minio/"])).datanode).toBe("MinIO drive quorum");
 });
 
 test("on a peer that is out of service, everything but nginx waits for its return", async () => {

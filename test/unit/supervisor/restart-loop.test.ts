@@ -105,7 +105,7 @@ describe("a component that restarts don't help", () => {
   test("crashes within a minute after an outage don't count", () => {
     const peer = new Peer();
     for (let i = 0; i < 10; i++) {
-      peer.options = { missing: new Map([["proxy", "a quorum of etcd"]]) };
+      peer.options = { missing: new Map([["proxy", "etcd quorum"]]) };
       peer.look([starting("proxy")]);
       peer.options = {};
       expect(peer.look([starting("proxy")], crash)).toEqual([]);

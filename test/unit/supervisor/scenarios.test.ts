@@ -517,7 +517,7 @@ describe("alerts", () => {
 
   test("status is not ok while no probe can run", async () => {
     await start();
-    c.probeError = "Milvus refuses root's password";
+    c.probeError = "Milvus rejects root's password";
     await c.run(6_000);
     expect(c.status(c.vm(1)).health).toBe("degraded");
   });

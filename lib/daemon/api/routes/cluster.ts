@@ -104,7 +104,7 @@ function openRoutes(actions: ClusterActions): Route[] {
       summary: "Health of this daemon",
       replies: {
         200: {
-          description: "The daemon answers; `status` says whether anything is wrong",
+          description: "The daemon responds; `status` says whether anything is wrong",
           schema: healthReply,
         },
       },
@@ -138,7 +138,7 @@ function statusRoute(actions: ClusterActions): Route {
     joinToken: true,
     summary: "Every peer and component",
     description:
-      "The data is at most a few seconds old. A peer that does not answer is reported as unreachable.",
+      "The data is at most a few seconds old. A peer that does not respond is reported as unreachable.",
     tag: "cluster",
     access: "member",
     query: z.object({ local: flag.describe("this peer alone") }),
@@ -165,12 +165,12 @@ function stepDownRoute(actions: ClusterActions): Route {
   return route({
     method: "POST",
     path: "/leader/step-down",
-    summary: "Have the leader hand over to another peer",
+    summary: "Transfer leadership to another peer",
     description: "The next leader continues the running jobs.",
     tag: "cluster",
     access: "member",
     leaderOnly: true,
-    replies: { 204: { description: "It no longer leads" } },
+    replies: { 204: { description: "It is no longer the leader" } },
     handle: async () => {
       await actions.stepDown();
       return { status: 204 };

@@ -31,7 +31,7 @@ export function imageRoutes(offer: ImageOffer): Route[] {
       path: "/images/archive",
       summary: "An image, for `docker load`",
       description: "Only a few peers are served at a time. The others have to wait.",
-      replies: { 200: { description: "As `docker save` makes it", contentType: "application/x-tar" } },
+      replies: { 200: { description: "In the format of `docker save`", contentType: "application/x-tar" } },
       handle: async ({ query: { reference }, signal }) => ({
         headers: {},
         stream: await offer.open(reference, signal),

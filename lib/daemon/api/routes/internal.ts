@@ -31,7 +31,7 @@ export interface InternalDeps {
   readonly admit: (request: FormRequest) => Promise<void>;
 }
 
-const NO_TERM = `${TERM_HEADER} must carry the term of the leader that asks`;
+const NO_TERM = `${TERM_HEADER} must carry the term of the requesting leader`;
 const term = z.string({ error: NO_TERM }).regex(/^\d{1,19}$/, NO_TERM);
 
 /** Requests between daemons. They need a peer's certificate: a token is not enough. */
@@ -103,7 +103,7 @@ function taskRoute(deps: InternalDeps): Route {
     method: "POST",
     path: "/internal/tasks/{name}",
     summary: "Run this peer's part of a job",
-    description: "Only the leader sends this, with its term. The body and the answer depend on the task.",
+    description: "Only the leader sends this, with its term. The body and the response depend on the task.",
     tag: "internal",
     access: "peer",
     params: z.strictObject({ name: z.string().max(64) }),
@@ -143,7 +143,7 @@ function snapshotRoute(deps: InternalDeps): Route {
   return route({
     method: "GET",
     path: "/internal/etcd-snapshots/{name}",
-    summary: "A snapshot of etcd on this peer",
+    summary: "An etcd snapshot on this peer",
     tag: "internal",
     access: "peer",
     params: z.strictObject({ name: z.string().regex(SNAPSHOT_NAME, "must be the name of a snapshot") }),
@@ -160,7 +160,7 @@ function pulsarRoute({ dataRoot }: InternalDeps): Route {
   return route({
     method: "GET",
     path: "/internal/pulsar-data",
-    summary: "All data of Pulsar on this peer, where it no longer runs",
+    summary: "All Pulsar data on this peer, where it no longer runs",
     tag: "internal",
     access: "peer",
     replies: { 200: { description: "A tar archive", contentType: "application/x-tar" } },

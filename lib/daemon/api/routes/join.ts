@@ -54,7 +54,7 @@ export function joinRoutes(actions: JoinActions): Route[] {
       summary: "Give a VM the certificates of a peer",
       description:
         "Idempotent for the same key. The cluster forms automatically once the last peer's daemon is up. In a formed cluster, `POST /join/place` " +
-        "adds the VM. Refused (409) if the name or the address is taken, or if clocks differ.",
+        "adds the VM. Rejected (409) if the name or the address is taken, or if clocks differ.",
       body: schemas.joinRequest,
       replies: { 200: { description: "Its certificates", schema: schemas.joinReply } },
       handle: async ({ body }) => ({ body: await actions.join(body) }),

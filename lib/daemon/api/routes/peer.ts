@@ -27,7 +27,7 @@ export function peerRoutes(actions: PeerActions): Route[] {
       ...member,
       method: "POST",
       path: "/form",
-      summary: "Form the cluster on this peer",
+      summary: "Bootstrap the cluster on this peer",
       description:
         "Send it to all peers at the same time. Idempotent: with the same spec, it continues at the first unfinished step.",
       body: formRequest,
@@ -38,7 +38,7 @@ export function peerRoutes(actions: PeerActions): Route[] {
       ...member,
       method: "GET",
       path: "/form",
-      summary: "Progress of forming the cluster on this peer",
+      summary: "Bootstrap progress on this peer",
       replies: { 200: { description: "Its steps", schema: formProgress } },
       handle: async () => ({ body: actions.formProgress() }),
     }),

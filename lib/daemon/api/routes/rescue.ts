@@ -33,7 +33,7 @@ const events = {
 };
 const EVENTS = { 200: { ...events, contentType: "text/event-stream" } };
 
-const nameList = z.string().max(4096).optional().describe("names, separated by commas");
+const nameList = z.string().max(4096).optional().describe("names, comma-separated");
 
 /** To rescue etcd, through any peer. These routes work without a leader, and while etcd accepts no writes. */
 export function rescueRoutes(actions: RescueActions): Route[] {
@@ -60,7 +60,7 @@ function nospaceRoutes(actions: RescueActions): Route[] {
       ...member,
       method: "POST",
       path,
-      summary: "Make room in etcd: compact, defragment, disarm",
+      summary: "Free space in etcd: compact, defragment, disarm",
       body: schemas.nospaceRequest,
       replies: EVENTS,
       handle: async ({ body, signal }) => told(await actions.freeSpace(body), signal),
@@ -83,7 +83,7 @@ function quorumRoutes(actions: RescueActions): Route[] {
       ...member,
       method: "GET",
       path,
-      summary: "Whether etcd can be formed again, and from which data",
+      summary: "Whether etcd can be rebuilt, and from which data",
       query,
       replies: { 200: { description: "What would be done", schema: schemas.planReply } },
       handle: async ({ query: { without, ...o } }) => ({
@@ -94,9 +94,9 @@ function quorumRoutes(actions: RescueActions): Route[] {
       ...member,
       method: "POST",
       path,
-      summary: "Form etcd again from the data that is left",
+      summary: "Rebuild etcd from the surviving data",
       description:
-        "Only if a majority of its members is lost for good. Keeps the old data in another directory.",
+        "Only if a majority of its members is permanently lost. Keeps the old data in another directory.",
       body: schemas.reformRequest,
       replies: EVENTS,
       handle: async ({ body, signal }) => told(await actions.reform(body), signal),
@@ -111,7 +111,7 @@ function restoreRoutes(actions: RescueActions): Route[] {
       ...member,
       method: "GET",
       path,
-      summary: "Whether a snapshot of etcd can be restored, and what would be lost",
+      summary: "Whether an etcd snapshot can be restored, and what would be lost",
       query: z.object({ snapshot: schemas.snapshot, without: nameList }),
       replies: { 200: { description: "What would be done", schema: schemas.planReply } },
       handle: async ({ query: { snapshot: from, without } }) => ({
@@ -138,7 +138,7 @@ function peerRoutes(actions: RescueActions): Route[] {
       ...internal,
       method: "GET",
       path: "/internal/rescue",
-      summary: "Data on this peer from which etcd could be formed again",
+      summary: "Data on this peer from which etcd could be rebuilt",
       query: z.object({ snapshot: schemas.snapshot.optional() }),
       replies: {
         200: { description: "State of its etcd, its data and its snapshots", schema: schemas.evidenceReply },
@@ -149,7 +149,7 @@ function peerRoutes(actions: RescueActions): Route[] {
       ...internal,
       method: "POST",
       path: "/internal/rescue/{step}",
-      summary: "Run this peer's part of forming etcd again",
+      summary: "Run this peer's part of rebuilding etcd",
       params: z.strictObject({ step }),
       body: z.unknown(),
       replies: { 200: { description: "Result of the step", schema: z.unknown() } },

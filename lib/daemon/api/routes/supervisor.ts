@@ -56,7 +56,7 @@ export function supervisorRoutes(deps: SupervisorDeps): Route[] {
       ...common,
       method: "POST",
       path: "/unpause",
-      summary: "Switch automatic actions on again",
+      summary: "Resume automatic actions",
       leaderOnly: true,
       replies: { 204: { description: "They are on" } },
       handle: async () => {

@@ -55,7 +55,7 @@ export async function testNewPeer(ctx: ChangeContext, name: string): Promise<voi
   const { problem } = await attempt(ctx, () => probe(ctx, ctx.identity.name));
   if (problem === undefined) return testTarget(ctx, [name]);
   ctx.log(
-    `can't find out whether ${name} can make backups: ${problem}. Create a backup once that is fixed`,
+    `can't determine whether ${name} can make backups: ${problem}. Create a backup once that is fixed`,
     "warn",
   );
 }

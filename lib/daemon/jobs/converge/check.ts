@@ -65,7 +65,7 @@ async function refuseOlderMilvus({ adapters, params: { to } }: ChangeContext): P
   if (led === undefined || lineNumber(to.version) >= lineNumber(`v${led.value}`)) return;
   throw new Error(
     `Milvus ${led.value} has changed the metadata already, and ${to.version} can't read it any more. Finish the upgrade ` +
-      "(milvus-onprem resume), or form a new cluster and restore the backup that was made before it. Nothing was changed",
+      "(milvus-onprem resume), or create a new cluster and restore the backup that was created before it. Nothing was changed",
   );
 }
 
@@ -92,7 +92,7 @@ async function problemsOn(ctx: ChangeContext, peer: string, isExcused: IsExcused
   );
   if (!result) {
     const hadPulsar = pulsarSources(ctx.params).includes(peer);
-    return [`${problem}${hadPulsar ? ` (if its VM is lost for good: ${lostWord(peer)})` : ""}`];
+    return [`${problem}${hadPulsar ? ` (if its VM is permanently lost: ${lostWord(peer)})` : ""}`];
   }
   const [{ components }, { full }] = result;
   const sick = components.filter(({ name, health }) => health !== "healthy" && !isExcused(peer, name));
@@ -135,7 +135,7 @@ async function refuseSmallQuota({ params, adapters }: ChangeContext): Promise<vo
   if (large.length === 0) return;
   const taken = large.map(({ name, dbSizeBytes }) => `${bytesText(dbSizeBytes)} on ${name}`).join(", ");
   throw new Error(
-    `etcdQuotaMb: etcd's database takes ${taken}, so a quota of ${to.etcdQuotaMb} MiB leaves no room. Choose a higher one, or ` +
+    `etcdQuotaMb: etcd's database takes ${taken}, so a quota of ${to.etcdQuotaMb} MiB leaves no free space. Choose a higher one, or ` +
       "free the space that old revisions take (milvus-onprem rescue nospace --force); nothing was changed",
   );
 }

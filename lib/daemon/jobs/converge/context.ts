@@ -102,5 +102,5 @@ export async function rootPassword(ctx: ChangeContext, address: string): Promise
   if (others.length === 0) return wanted;
   for (const password of [wanted, ...others])
     if (await ctx.adapters.milvus.accepts(address, password)) return password;
-  throw new Error(`Milvus at ${address} refuses both root's old password and the new one`);
+  throw new Error(`Milvus at ${address} rejects both root's old password and the new one`);
 }

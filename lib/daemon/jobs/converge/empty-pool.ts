@@ -75,13 +75,13 @@ async function refuseOffline(pool: MinioPool): Promise<void> {
   if (offline.length === 0) return;
   throw new Error(
     `drives of ${offline.join(", ")} are offline, but a pool can only be emptied while every drive is online: bring them back first ` +
-      "(replace a VM that is gone for good first); nothing was moved",
+      "(replace any permanently lost VM); nothing was moved",
   );
 }
 
 function noRoom(pools: string, held: number, free: number): string {
   return (
-    `${pools} of MinIO hold about ${bytesText(held)}, and the pools that stay have room for ${bytesText(free)}: ` +
+    `${pools} of MinIO hold about ${bytesText(held)}, and the pools that stay have free space for ${bytesText(free)}: ` +
     "add a pool, or drop collections and wait until Milvus has deleted their files; nothing was moved"
   );
 }

@@ -95,7 +95,7 @@ async function refuseAlive(ctx: ChangeContext): Promise<void> {
   );
   if (result?.inPlace)
     throw new Error(
-      `${name} (${address}) is not lost: it answers, and has Pulsar's data. Remove lostHost and keep the peer, so that Pulsar ` +
+      `${name} (${address}) is not lost: it responds, and has Pulsar's data. Remove lostHost and keep the peer, so that Pulsar ` +
         "moves with its data; nothing was changed",
     );
   await silent(ctx, address);
@@ -107,7 +107,7 @@ async function silent(ctx: ChangeContext, address: string): Promise<void> {
     const names = rolesAt(await ctx.adapters.store.list(MILVUS_SESSIONS), address);
     return names.length === 0 ? undefined : `Milvus' ${names.join(", ")} still run there: switch that VM off`;
   };
-  const what = `the end of Milvus on the lost VM at ${address}`;
+  const what = `the shutdown of Milvus on the lost VM at ${address}`;
   await until(living, { what, deadlineMs: SILENT_MS, everyMs: 1_000, signal: ctx.signal });
 }
 
@@ -138,7 +138,7 @@ async function takeRight(ctx: ChangeContext): Promise<void> {
     await ctx.records.commit([{ key, value: GIVEN_UP, expected: "0" }]);
     return undefined;
   };
-  const what = `the end of ${away.name}'s right to run Pulsar`;
+  const what = `the expiry of ${away.name}'s Pulsar lease`;
   await until(held, { what, deadlineMs: SILENT_MS, everyMs: 1_000, signal: ctx.signal });
 }
 
@@ -149,5 +149,5 @@ async function resetCheckpoints(ctx: ChangeContext): Promise<void> {
     return { key, value: atBeginning(value), expected };
   });
   for (let i = 0; i < changes.length; i += BATCH) await ctx.records.commit(changes.slice(i, i + BATCH));
-  ctx.log(`${found.length} checkpoints of Milvus are set to the beginning of their channels`);
+  ctx.log(`${found.length} Milvus checkpoints are set to the beginning of their channels`);
 }

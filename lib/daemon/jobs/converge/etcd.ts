@@ -77,7 +77,7 @@ async function addMembers(
 function addLearner(ctx: ChangeContext, peer: PeerSpec): Promise<void> {
   const url = etcdPeerUrl(ctx.params.to, peer);
   const add = (): Promise<void> => ctx.adapters.membership.addLearner(url);
-  return onceSettled(ctx, `a place for ${peer.name} in etcd`, add);
+  return onceSettled(ctx, `a member slot for ${peer.name} in etcd`, add);
 }
 
 function removeMember(ctx: ChangeContext, id: string, what: string): Promise<void> {
@@ -116,15 +116,15 @@ async function promoteMember(ctx: ChangeContext, peer: PeerSpec): Promise<void> 
   const missing = async (): Promise<string | undefined> => {
     await watch();
     const found = await memberOf(ctx, peer);
-    if (!found) throw new Error(`${peer.name} is no longer a member of etcd`);
+    if (!found) throw new Error(`${peer.name} is no longer an etcd member`);
     if (!found.isLearner && found.name !== "") return undefined;
     await membership.promote(found.id);
-    return "it has its vote, and is checked again";
+    return "it is promoted, and is checked again";
   };
   const what = `${peer.name} (${hostPort(peer.address, ctx.params.to.ports.etcdPeer)}) in etcd`;
   const limits = { deadlineMs: CATCH_UP_MS, everyMs: 1_000 };
   await waitFor({ signal, detail: ctx.detail }, what, missing, limits);
-  ctx.log(`${peer.name} is a member of etcd with a vote`);
+  ctx.log(`${peer.name} is a voting etcd member`);
 }
 
 /** Asks the peer's daemon at each call, and reports once it has been silent for too long. */
@@ -135,7 +135,7 @@ function silenceWatch(ctx: ChangeContext, name: string, onLost: (why: Error) => 
     const { problem } = await attempt(ctx, () => ctx.tasks.run(name, reportComponents, {}, o));
     if (problem === undefined) heardMs = performance.now();
     else if (performance.now() - heardMs > LOST_MS)
-      onLost(new Error(`${problem}; it has been silent for ${LOST_MS / 1000} s while it joined etcd`));
+      onLost(new Error(`${problem}; it has been unreachable for ${LOST_MS / 1000} s while it joined etcd`));
   };
 }
 
@@ -164,7 +164,7 @@ export const leaveEtcd: ChangeExecutor = {
     });
     for (const { id } of gone) await removeMember(ctx, id, `an etcd without ${name}`);
     if (stays) await ctx.tasks.run(name!, stopServices, { services: ["etcd"] });
-    ctx.log(`${name} (${address}) is no longer a member of etcd`);
+    ctx.log(`${name} (${address}) is no longer an etcd member`);
   },
 };
 

@@ -45,7 +45,7 @@ export const commit: ChangeExecutor = {
         : []),
     ];
     const changes = [{ key: own.spec, value, expected: before!.modRevision }, ...ended];
-    const onProblem = (problem: string): void => ctx.detail(`etcd is asked again: ${problem}`);
+    const onProblem = (problem: string): void => ctx.detail(`retrying the etcd request: ${problem}`);
     await ctx.records.commit(changes).catch(async (error: unknown) => {
       if (!(error instanceof NoQuorum)) throw error;
       // The answer was lost, but the write may have succeeded.

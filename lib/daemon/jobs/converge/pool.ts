@@ -60,7 +60,7 @@ export class MinioPool {
       // After a restart, MinIO would try again to move what has failed.
       if (last !== "emptying" && last !== "failed") return undefined;
       await this.minio.cancelEmptying(this.first, this.index);
-      return "MinIO was asked to stop, and is checked again";
+      return "cancellation was requested; checking MinIO again";
     };
     await until(missing, { ...o, what: `the end of emptying ${this.name}`, everyMs: 1_000 });
     return last;
@@ -115,10 +115,10 @@ export async function emptied(ctx: ChangeContext, pool: MinioPool, o: EmptyingOp
 }
 
 function notEmptiedText({ name, first }: MinioPool, { state, failed }: PoolStatus): string {
-  const why = state === "cancelled" ? "somebody else cancels it" : `${failed} objects could not be moved`;
+  const why = state === "cancelled" ? "another client cancels it" : `${failed} objects could not be moved`;
   return (
-    `MinIO did not empty ${name} in ${TRIES} tries, because ${why}: docker logs milvus-minio on ${first} says why. Everything is served ` +
-    "as before; fix that and continue (milvus-onprem resume, or apply again), or go back (milvus-onprem rollback)"
+    `MinIO did not empty ${name} in ${TRIES} attempts, because ${why}: docker logs milvus-minio on ${first} shows why. Everything is served ` +
+    "as before; fix that and continue (milvus-onprem resume, or apply again), or roll back (milvus-onprem rollback)"
   );
 }
 

@@ -94,7 +94,7 @@ export async function healDrives(ctx: ChangeContext, peers: readonly string[]): 
     if (offline.length > 0) return `drives of ${offline.map((n) => n.peer).join(", ")} are offline`;
     const started = nodes.filter((n) => n.uptime < REDISCOVERY_S);
     if (started.length > 0)
-      return `some nodes of MinIO may not use the drives of ${started.map((n) => n.peer).join(", ")} yet`;
+      return `some MinIO nodes may not use the drives of ${started.map((n) => n.peer).join(", ")} yet`;
     incomplete = await minio.heal(via!, signal, () => ctx.safePoint());
     return ++scans < HEAL_SCANS ? incomplete : undefined;
   };

@@ -85,7 +85,7 @@ async function changePassword(
   };
   const limits = { deadlineMs: PASSWORD_MS, everyMs: 500 };
   await waitFor(ctx, "the new password of Milvus' root", missing, limits);
-  ctx.log("Milvus' root has its new password; the old one is refused");
+  ctx.log("Milvus' root has its new password; the old one is rejected");
 }
 
 async function removeUsers(

@@ -70,7 +70,7 @@ async function currentLog({ adapters }: ChangeContext): Promise<string | undefin
 async function coordinatorUrl({ adapters, params: { from } }: ChangeContext): Promise<string> {
   const sessions = await adapters.store.list(MILVUS_SESSIONS);
   const active = from.peers.find(({ address }) => activeCoordinators(sessions, address).length > 0);
-  if (!active) throw new Error("no coordinator of Milvus is active");
+  if (!active) throw new Error("no Milvus coordinator is active");
   const port = from.ports.milvusMetricsBase + roleOf(from, "coord")!.metricsIndex;
   return `http://${hostPort(active.address, port)}`;
 }

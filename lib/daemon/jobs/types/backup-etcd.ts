@@ -41,7 +41,7 @@ export const backupEtcd: JobType<Params> = {
 
 const snapshot: Required<JobStep<Params>> = {
   name: "snapshot",
-  title: "Write a snapshot of etcd to the leader's disk",
+  title: "Write an etcd snapshot to the leader's disk",
   isDone: async (ctx) => {
     const known = recorded(ctx);
     return known !== undefined && (await dirOf(ctx).digest(known.file))?.sha256 === known.sha256;
@@ -50,7 +50,7 @@ const snapshot: Required<JobStep<Params>> = {
     const count = ctx.spec.peers.length;
     const { peers = 0 } = ctx.params;
     if (peers > count)
-      throw new Error(`"peers" is ${peers}, but the cluster has ${count}: ask for ${count} at most`);
+      throw new Error(`"peers" is ${peers}, but the cluster has ${count}: request ${count} at most`);
     if (!(await takeOver(ctx))) await take(ctx);
   },
 };
@@ -144,7 +144,7 @@ async function takeOver(ctx: Context): Promise<boolean> {
       return true;
     }
   }
-  ctx.log(`no peer that answers has ${known.file}: making a new snapshot`, "warn");
+  ctx.log(`no reachable peer has ${known.file}: taking a new snapshot`, "warn");
   return false;
 }
 
@@ -178,7 +178,7 @@ async function give(
 function tooFew(holders: readonly string[], least: number, problems: readonly string[]): string {
   return (
     `only ${holders.join(", ")} ${holders.length === 1 ? "has" : "have"} the snapshot, but ${least} peers should: ` +
-    `${problems.join("; ")}. Bring these peers back, or ask for fewer with "peers"`
+    `${problems.join("; ")}. Bring these peers back, or request fewer with "peers"`
   );
 }
 

@@ -20,8 +20,8 @@ const params = z.strictObject({
     .describe(
       "Images without a name, and other versions of those that the cluster runs; never one that is in use",
     ),
-  logsOlderThanDays: days.default(7).describe("Age of rotated log files of Milvus"),
-  keepSnapshots: keptSnapshots.describe("Snapshots of etcd that each peer keeps"),
+  logsOlderThanDays: days.default(7).describe("Age of rotated Milvus log files"),
+  keepSnapshots: keptSnapshots.describe("etcd snapshots that each peer keeps"),
   jobsOlderThanDays: days
     .optional()
     .describe("Age of jobs that have ended; by default what the cluster's spec keeps"),

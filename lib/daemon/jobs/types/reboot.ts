@@ -20,7 +20,7 @@ const params = z.strictObject({
     .array(z.string().min(1))
     .min(1)
     .optional()
-    .describe("Names of the peers whose VMs are rebooted, one after the other; by default all"),
+    .describe("Names of the peers whose VMs are rebooted, one at a time; by default all"),
 });
 type Params = z.infer<typeof params>;
 type Context = JobContext<Params>;

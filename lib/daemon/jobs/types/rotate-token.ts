@@ -14,7 +14,7 @@ const params = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{64}$/, "must be the SHA-256 of the new token as 64 hex digits")
     .describe(
-      "SHA-256 (hex) of the new token, which the caller has made and keeps: the token itself is never sent here",
+      "SHA-256 (hex) of the new token, which the caller has generated and keeps: the token itself is never sent here",
     ),
 });
 type Params = z.infer<typeof params>;
@@ -26,7 +26,7 @@ type Context = JobContext<Params>;
  */
 export const rotateToken: JobType<Params> = {
   name: "rotate-token",
-  title: "Activate a new bearer token, and refuse the old one",
+  title: "Activate a new bearer token, and revoke the old one",
   params,
   lock: "token",
   steps: () => [check, replace],
@@ -73,7 +73,7 @@ const replace: JobStep<Params> = {
 
 /** Repeats the write until it is certain whether it was made, because the state of the job depends on it. */
 function commit(ctx: Context): Promise<TokenRecord> {
-  const onProblem = (problem: string): void => ctx.detail(`etcd is asked again: ${problem}`);
+  const onProblem = (problem: string): void => ctx.detail(`retrying the etcd request: ${problem}`);
   return retryTransient(() => commitOnce(ctx), { signal: ctx.signal, onProblem });
 }
 

@@ -9,7 +9,7 @@ type Params = z.infer<typeof params>;
 /** Fails if a check fails. The result lists every check in any case. */
 export const smoke: JobType<Params> = {
   name: "smoke",
-  title: "Put vectors into a collection, find them through every peer's load balancer, and drop it",
+  title: "Insert vectors into a collection, search for them through every peer's load balancer, and drop it",
   params,
   lock: "smoke",
   steps: () => [run],

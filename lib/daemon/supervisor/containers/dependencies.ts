@@ -53,9 +53,7 @@ function etcdMissing({
 }: Pick<ClusterSnapshot, "spec" | "unresponsive">): string | undefined {
   const members = etcdPeers(spec);
   const there = members.filter(({ name }) => !unresponsive.has(name)).length;
-  return there < etcdQuorum(spec)
-    ? `a quorum of etcd: ${there} of ${members.length} peers respond`
-    : undefined;
+  return there < etcdQuorum(spec) ? `etcd quorum: ${there} of ${members.length} peers respond` : undefined;
 }
 
 /**
@@ -72,7 +70,7 @@ async function minioMissing(spec: ClusterSpec, http: Pick<Http, "get">): Promise
     ({ address }) => `https://${hostPort(address, spec.ports.minio)}/minio/health/cluster`,
   );
   const found = await Promise.all(urls.map((url) => statusOf(http, url)));
-  return found.length === 0 || found.includes(200) ? undefined : "the quorum of MinIO's drives";
+  return found.length === 0 || found.includes(200) ? undefined : "MinIO drive quorum";
 }
 
 /** 503 without an answer. */

@@ -166,7 +166,8 @@ export class Isolation {
       const { peer, holdMs } = record.value;
       this.lastHold = { ms: holdMs, atMs: s.nowMs };
       const isDue = s.nowMs - (this.goodSinceMs ?? s.nowMs) >= holdMs;
-      const reason = whyObsolete(s, record.value) ?? (isDue && `its links were good for ${holdMs / 1000} s`);
+      const reason =
+        whyObsolete(s, record.value) ?? (isDue && `its links were healthy for ${holdMs / 1000} s`);
       // A stale or isolated view must not decide, so a peer never returns itself.
       if (reason && peer !== s.self) this.write("return-to-service", peer, reason, record.modRevision);
       return;

@@ -137,7 +137,7 @@ wait`;
       ({ address }) => !this.is(address) && sharesNetwork(this.ip, address),
     );
     if (found) return found;
-    throw new Error(`this VM has no network card in the network of ${this.ip.address}/${this.ip.bits}`);
+    throw new Error(`this VM has no network interface in the network of ${this.ip.address}/${this.ip.bits}`);
   }
 
   /** `fib` limits the rule to the time while this VM has the address. Connections of the VM's own programs pass through `output`. */
@@ -198,7 +198,7 @@ export async function obstacleTo(virtualIp: string): Promise<string | undefined>
   const ip = parseVirtualIp(virtualIp);
   try {
     if (!(await new HostAddress(ip).isTaken())) return undefined;
-    return `another machine uses ${ip.address}; choose an address that nobody has`;
+    return `another machine uses ${ip.address}; choose an unused address`;
   } catch (error) {
     return messageOf(error);
   }

@@ -80,7 +80,7 @@ export function changeOf(kept: Private, prior: ClusterModel, ids: PeerIds, next:
 export function problemsOf({ refusals, warnings }: Pick<Change, "refusals" | "warnings">): Diagnostic[] {
   return [
     ...refusals.map((p) => diagnostic(p, "A formed cluster cannot be changed this way")),
-    ...warnings.map((p) => diagnostic(p, "This change is worth a second look")),
+    ...warnings.map((p) => diagnostic(p, "This change needs review")),
   ];
 }
 

@@ -19,7 +19,7 @@ interface ConvergeOptions {
   readonly newSessions: () => readonly PeerSession[];
 }
 
-const REFUSAL = "The cluster refuses the change";
+const REFUSAL = "The cluster rejects the change";
 /** For the job to reach its next safe point. */
 const STOP_MS = 20_000;
 const CONTINUE =

@@ -34,7 +34,7 @@ export async function askAny<T>(
       }
     }
     if (performance.now() - since > SILENCE_MS)
-      throw failure("No peer of the cluster answers", problems.join("\n"));
+      throw failure("No peer of the cluster is reachable", problems.join("\n"));
     await sleep(POLL_MS, undefined, { signal }).catch(() => undefined);
     signal.throwIfAborted();
   }

@@ -117,7 +117,7 @@ export const capitalised = (text: string): string => text.charAt(0).toUpperCase(
 
 /** The message for a cluster whose peers all say that they belong to none. */
 export const unformed = (name: string): { summary: string; detail: string } => ({
-  summary: `The peers of ${name} say that they belong to no cluster`,
+  summary: `The peers of ${name} report that they belong to no cluster`,
   detail:
     "Every VM was set up again, or the cluster was torn down by other means. Nothing is replaced automatically: " +
     "if it is really gone, remove it from the state (terraform state rm) and apply to form it again. " +

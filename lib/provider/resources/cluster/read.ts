@@ -45,7 +45,7 @@ async function lastStatus(sessions: readonly PeerSession[], c: Context): Promise
     const reasons =
       error instanceof AggregateError ? error.errors.map((e: Error) => e.message) : [String(error)];
     c.diagnostics.warning(
-      "No peer of the cluster could be asked",
+      "No peer of the cluster could be queried",
       `The state stays as it is.\n${reasons.join("\n")}`,
     );
     return undefined;
@@ -55,7 +55,7 @@ async function lastStatus(sessions: readonly PeerSession[], c: Context): Promise
 function warnStopped({ diagnostics, state }: StateContext<ClusterAttributes>): void {
   diagnostics.warning(
     `Cluster ${state.name} is stopped`,
-    "Somebody has stopped it; its data is kept. Until you start it (milvus-onprem start), it can't be changed.",
+    "An operator has stopped it; its data is kept. Until you start it (milvus-onprem start), it can't be changed.",
   );
 }
 
@@ -77,7 +77,7 @@ export async function lookAtSpec(
   c.diagnostics.warning(
     `A change of cluster ${found.spec.name} has not ended`,
     `Job ${found.unfinished.job} started it; see milvus-onprem jobs show ${found.unfinished.job}. ` +
-      "The next apply continues it, or changes the cluster to what the program says.",
+      "The next apply continues it, or changes the cluster to what the program declares.",
   );
   return found;
 }
@@ -95,7 +95,7 @@ async function lookAtCluster(
   const thin = thinText(found.spec, status);
   if (thin !== undefined)
     c.diagnostics.warning(
-      `Cluster ${found.spec.name} can't lose as much as usual`,
+      `Cluster ${found.spec.name} has reduced fault tolerance`,
       `${thin}. See milvus-onprem status.`,
     );
   warnOpenPorts(c, found.spec, status);
@@ -172,8 +172,8 @@ function warnOpenPorts({ diagnostics }: Context, spec: ClusterSpec, { peers }: S
     spec,
   );
   const effect =
-    "Anybody who can reach these peers may be able to read and delete all data. See docs/guides/hardening.md.";
-  const lines = [...failed, effect, ...exposed.map(({ message }) => message.replace(/ To close them.*/, ""))];
+    "Anyone who can reach these peers may be able to read and delete all data. See docs/guides/hardening.md.";
+  const lines = [...failed, effect, ...exposed.map(({ message }) => message.replace(/ To fix them.*/, ""))];
   diagnostics.warning(`The firewall of cluster ${spec.name} is not loaded on every peer`, lines.join("\n"));
 }
 
@@ -206,7 +206,7 @@ function warnMissed(
   }
   diagnostics.warning(
     `Cluster ${state.name} has changed since this state was written`,
-    `Generation ${now.generation} is in force, and this state knows of ${state.generation ?? "none"}: ${missed.join("; ")}.\n` +
+    `Generation ${now.generation} is current, and this state knows of ${state.generation ?? "none"}: ${missed.join("; ")}.\n` +
       "Add to the program what should stay. The next apply undoes the rest, as the plan shows.",
   );
 }
@@ -214,7 +214,7 @@ function warnMissed(
 function warnDrift({ state, diagnostics }: StateContext<ClusterAttributes>, drift: readonly Drift[]): void {
   diagnostics.warning(
     `Peers of ${state.name} have changed since the cluster set them up`,
-    `${drift.map(driftText).join("\n")}\nThis was changed by hand or made by another release, or certificates are about to expire. An apply fixes it, as the plan shows.`,
+    `${drift.map(driftText).join("\n")}\nThis was changed manually or created by another release, or certificates are about to expire. An apply fixes it, as the plan shows.`,
   );
 }
 

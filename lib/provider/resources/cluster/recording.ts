@@ -37,7 +37,7 @@ async function hasMarks(sessions: readonly PeerSession[]): Promise<boolean> {
   const look = async (session: PeerSession): Promise<boolean> => {
     const script = `[ ! -e ${UNRECORDED_FILE} ] || echo yes`;
     const host = await session.host();
-    return (await host.check(script, { what: "look if the cluster is recorded" })).stdout !== "";
+    return (await host.check(script, { what: "check whether the cluster is recorded" })).stdout !== "";
   };
   return (await everyPeer(sessions, look, "cannot be inspected")).includes(true);
 }

@@ -54,7 +54,7 @@ export const clusterAttributes = {
       allow_unencrypted: bool({
         ...optional,
         description:
-          "Restore a backup that is not encrypted, although backups.encryption is set. Anybody who can write to the target could have put it there. Default: false.",
+          "Restore a backup that is not encrypted, although backups.encryption is set. Anyone who can write to the target could have put it there. Default: false.",
       }),
     },
     {
@@ -83,7 +83,7 @@ export const clusterAttributes = {
   secrets_generation: number({
     optional: true,
     description:
-      "The same number as in the milvus_credentials. While it stays, a change of the secrets above is refused. Default: 1.",
+      "The same number as in the milvus_credentials. While it stays, a change of the secrets above is rejected. Default: 1.",
   }),
   s3_access_key: string({
     ...outside,
@@ -108,15 +108,18 @@ export const clusterAttributes = {
     ...outside,
     validate: checkAgeIdentity,
     description:
-      "Identities of age for backups.encryption, one on each line. The first one encrypts; all of them decrypt. Keep a copy elsewhere. Default: none.",
+      "Identities of age for backups.encryption, one per line. The first one encrypts; all of them decrypt. Keep a copy elsewhere. Default: none.",
   }),
   secret_config: map("string", {
     ...outside,
     validate: checkSecretConfig,
     description:
-      "Settings of Milvus like those in `config`, but with secret values, such as keys of embedding services. Default: none.",
+      "Milvus settings like those in `config`, but with secret values, such as keys of embedding services. Default: none.",
   }),
-  deletion_protection: bool({ default: true, description: "Refuse to destroy the cluster. Default: true." }),
+  deletion_protection: bool({
+    default: true,
+    description: "Protect the cluster against deletion. Default: true.",
+  }),
   on_destroy: string({
     default: "keep_data" satisfies OnDestroy,
     validate: oneOf(ON_DESTROY),
@@ -128,7 +131,7 @@ export const clusterAttributes = {
       create: number({
         ...optional,
         validate: secondsProblem,
-        description: `Seconds that forming the cluster may take, including the backup of restore_from. Default: ${DEFAULT_CREATE_SECONDS}.`,
+        description: `Seconds that bootstrapping the cluster may take, including the backup of restore_from. Default: ${DEFAULT_CREATE_SECONDS}.`,
       }),
       update: number({
         ...optional,
@@ -153,8 +156,7 @@ export const clusterAttributes = {
   context: string({
     ...computed,
     sensitive: true,
-    description:
-      "What the command line needs to reach the cluster, as JSON, for `milvus-onprem context add NAME --from -`.",
+    description: "CLI context for the cluster, as JSON, for `milvus-onprem context add NAME --from -`.",
   }),
   access: string({
     ...computed,
@@ -168,8 +170,8 @@ export const clusterAttributes = {
     description:
       "Read-only token of the daemons' API, for Prometheus and the console. It changes with token.",
   }),
-  leader: string({ ...computed, description: "Name of the peer whose daemon leads the others." }),
-  generation: number({ ...computed, description: "Goes up by one with every change of the cluster." }),
+  leader: string({ ...computed, description: "Name of the peer whose daemon is the leader." }),
+  generation: number({ ...computed, description: "Increments with every change of the cluster." }),
   rollout: list("string", {
     ...computed,
     description: "Steps of the planned change, or of the last one, in order.",
@@ -184,13 +186,12 @@ export const clusterAttributes = {
     },
     {
       ...computed,
-      description:
-        "What somebody has changed on the peers by other means. The next apply puts it back as it should be.",
+      description: "Drift: changes made on the peers outside Terraform. The next apply reverts them.",
     },
   ),
   resilience: list("string", {
     ...computed,
-    description: "What the cluster survives, one line for each layer.",
+    description: "Fault tolerance of the cluster, one line per layer.",
   }),
   links: list("string", {
     ...computed,

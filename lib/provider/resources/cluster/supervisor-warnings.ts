@@ -17,9 +17,7 @@ export function warnOfSupervisor(
     );
   }
   if (brokenLinks || outOfService) {
-    const out = outOfService
-      ? [`${outOfService.peer} is out of service until its links are good again.`]
-      : [];
+    const out = outOfService ? [`${outOfService.peer} is out of service until its links recover.`] : [];
     diagnostics.warning(
       `The network of ${name} is partially down`,
       [...(brokenLinks ?? []).map(linkText), ...out].join("\n"),

@@ -51,16 +51,16 @@ async function withoutDaemon(session: PeerSession, wanted: Wanted): Promise<Diag
     const { identity } = await occupantOf(host, wanted.dataRoot);
     if (identity?.clusterId !== wanted.clusterId) {
       const detail =
-        "Its daemon does not answer, and nothing on the VM says that it belongs to this cluster. If nobody needs what is there, remove it: " +
+        "Its daemon does not respond, and nothing on the VM shows that it belongs to this cluster. If you don't need what is there, remove it: " +
         "milvus-onprem teardown";
       return { severity: "warning", summary: `${session.name} was left as it is`, detail };
     }
     await cleanHost(host, wanted);
-    log.info(`${session.name}: cleaned over SSH, because its daemon does not answer`);
+    log.info(`${session.name}: cleaned over SSH, because its daemon does not respond`);
     return undefined;
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    const detail = `${error.message}. Its containers and data stay as they are; remove them by hand if it comes back.`;
+    const detail = `${error.message}. Its containers and data stay as they are; remove them manually if it comes back.`;
     return { severity: "warning", summary: `${session.name} was left as it is`, detail };
   }
 }

@@ -142,6 +142,6 @@ async function rotateToken(sessions: readonly PeerSession[], token: string): Pro
       problems.push((error as Error).message);
     }
   }
-  const detail = `${problems.join("\n")}\nThe old token stays valid; apply again when a peer answers and etcd has a quorum.`;
+  const detail = `${problems.join("\n")}\nThe old token stays valid; apply again when a peer is reachable and etcd has a quorum.`;
   throw failure("The token was not rotated", detail);
 }

@@ -154,8 +154,8 @@ async function specOf(
 function refusedBy(name: string, tokenFile: string, error: Error): Error {
   if (error instanceof DaemonError && error.status === 401) {
     return failure(
-      `${name} refuses the token of ${tokenFile}`,
-      "It belongs to another cluster, or was rotated since then. milvus-onprem rotate-token --print on a peer makes and shows a new one.",
+      `${name} rejects the token of ${tokenFile}`,
+      "It belongs to another cluster, or was rotated since then. milvus-onprem rotate-token --print on a peer generates and prints a new one.",
     );
   }
   return failure(
@@ -171,7 +171,7 @@ function secretsInForce(stored: StoredSecrets, { spec }: SpecReply, name: string
   if (found) return found.cluster;
   throw failure(
     `${name} does not have the current secrets`,
-    `Its secrets.json has generation ${of}, and ${secretsId(spec)} is in force. Import another peer, or wait until this one has caught up.`,
+    `Its secrets.json has generation ${of}, and ${secretsId(spec)} is current. Import another peer, or wait until this one has caught up.`,
   );
 }
 
@@ -187,7 +187,7 @@ export async function caKeyOf(member: Member, { caKeyFile }: ImportId): Promise<
       : await localFile("ca_key_file", caKeyFile);
   if (key === undefined) {
     throw failure(
-      `${identity.name} does not have the key of ${identity.clusterId}'s authority`,
+      `${identity.name} does not have the key of ${identity.clusterId}'s CA`,
       "Release 0.1.0 formed this cluster, and kept the key only in Terraform's state. Write ca_key_pem of the " +
         "milvus_credentials, from an older copy of the state, to a file, and name that as ca_key_file. Without the key, no peer can be " +
         "added and no certificate renewed.",
@@ -195,8 +195,8 @@ export async function caKeyOf(member: Member, { caKeyFile }: ImportId): Promise<
   }
   if (belongs(caPem, key)) return caKeyFile === undefined ? key : `${key}\n`;
   throw failure(
-    `ca_key_file is not the key of ${identity.clusterId}'s authority`,
-    `${caKeyFile ?? identity.name} holds no private key, or that of another certificate. Name the key (PEM) of the authority that /etc/milvus-onprem/tls/ca.crt shows.`,
+    `ca_key_file is not the key of ${identity.clusterId}'s CA`,
+    `${caKeyFile ?? identity.name} holds no private key, or that of another certificate. Name the key (PEM) of the CA that /etc/milvus-onprem/tls/ca.crt shows.`,
   );
 }
 

@@ -68,7 +68,7 @@ function tell({ state: { name }, diagnostics }: Peer, missing: readonly string[]
       `Missing on its VM: ${missing.join(", ")}. The next apply restores it, as the plan shows.`,
     );
   else if (!answers)
-    diagnostics.warning(`The daemon of ${name} does not answer`, "The next apply starts it again.");
+    diagnostics.warning(`The daemon of ${name} does not respond`, "The next apply starts it again.");
 }
 
 /** Undefined from daemons of earlier releases. */
@@ -79,6 +79,6 @@ export function certificatesOf({ daemon }: PeerSession): Promise<CertificateRequ
 function hint(error: HostError, { jump }: SshOptions): string {
   if (error.kind !== "host-key") return `${error.fix}.`;
   return jump && error.target === jumpName(jump)
-    ? "If the jump host was reinstalled on purpose, set ssh.jump.host_key to its new key. If not, find out which machine answers there."
+    ? "If the jump host was reinstalled on purpose, set ssh.jump.host_key to its new key. If not, find out which machine responds there."
     : "If the VM was reinstalled, set ssh.host_key to its new key. If the program has no ssh.host_key, replace this milvus_peer (terraform apply -replace).";
 }

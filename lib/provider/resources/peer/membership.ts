@@ -136,7 +136,7 @@ function unclear({ address, data_root }: Wanted): Error {
   return failure(
     `The VM at ${address} holds data of an unknown cluster`,
     `Its configuration is gone, and no other peer of this cluster confirms that it is a member. Start the other peers, and plan again. If ` +
-      `its cluster is gone for good, delete ${stateFile(data_root)} on the VM.`,
+      `its cluster is permanently gone, delete ${stateFile(data_root)} on the VM.`,
     ["address"],
   );
 }

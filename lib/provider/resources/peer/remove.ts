@@ -58,7 +58,7 @@ async function mayRunComponents(host: Host): Promise<boolean> {
 }
 
 const BY_HAND =
-  "Terraform forgets this milvus_peer. If nobody needs what is on the VM, run milvus-onprem teardown there.";
+  "Terraform forgets this milvus_peer. If you don't need what is on the VM, run milvus-onprem teardown there.";
 
 const KEPT: Readonly<Record<MembershipStatus["kind"], Kept | undefined>> = {
   none: undefined,
@@ -69,7 +69,7 @@ const KEPT: Readonly<Record<MembershipStatus["kind"], Kept | undefined>> = {
     detail: BY_HAND,
   },
   foreign: { reason: "it belongs to another cluster", detail: BY_HAND },
-  unclear: { reason: "nobody can say whether a cluster needs it", detail: BY_HAND },
+  unclear: { reason: "it is unknown whether a cluster needs it", detail: BY_HAND },
   member: {
     reason: "it is still a member of its cluster",
     detail:

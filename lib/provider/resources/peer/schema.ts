@@ -38,7 +38,7 @@ export const peerAttributes = {
   daemon_image: string({
     required: true,
     validate: checkImage,
-    description: `Image of the daemon: \`${DAEMON_IMAGE}\`, which is made on the VM, with your registry in front if you have one.`,
+    description: `Image of the daemon: \`${DAEMON_IMAGE}\`, which is built on the VM, with your registry in front if you have one.`,
   }),
   daemon_port: number({
     default: DEFAULT_PORTS.daemon,
@@ -76,7 +76,7 @@ export const peerAttributes = {
   allow_reboot: bool({
     default: false,
     description:
-      "Let the daemon reboot the VM when somebody runs `milvus-onprem reboot`. Needs systemd. Default: false.",
+      "Let the daemon reboot the VM when an operator runs `milvus-onprem reboot`. Needs systemd. Default: false.",
   }),
   proxy: string({
     optional: true,
@@ -110,17 +110,18 @@ export const peerAttributes = {
   recorded_host_key: string({
     computed: true,
     keep: true,
-    description: "SSH host key that the VM showed when it was prepared.",
+    description: "SSH host key that the VM presented when it was prepared.",
   }),
   recorded_jump_host_key: string({
     computed: true,
     keep: true,
-    description: "SSH host key that the jump host showed at the first connection; null without a jump host.",
+    description:
+      "SSH host key that the jump host presented at the first connection; null without a jump host.",
   }),
   missing: list("string", {
     computed: true,
     keep: true,
-    description: "What the VM lacks of what makes it a peer, as last seen; an apply restores it.",
+    description: "Parts of the peer that are missing on the VM, as last seen; an apply restores them.",
   }),
   facts: object(
     {
@@ -141,7 +142,7 @@ export const peerAttributes = {
   daemon_version: string({
     computed: true,
     keep: true,
-    description: "Version of the daemon on the VM; null if it doesn't answer.",
+    description: "Version of the daemon on the VM; null if it doesn't respond.",
   }),
 } satisfies Attributes;
 

@@ -75,9 +75,9 @@ describe("reading a plan", () => {
     await expect(readPlan(undefined, stdin)).rejects.toThrow("no plan: name a file, or pipe one in");
   });
   test.each([
-    ["", /plan\.json is empty\. Make it with: terraform plan -out/],
+    ["", /plan\.json is empty\. Create it with: terraform plan -out/],
     ["{", /plan\.json is not JSON: /],
-    ["PK\u0003\u0004", /plan\.json is a plan file, not its JSON\. Make it with: terraform plan -out/],
+    ["PK\u0003\u0004", /plan\.json is a plan file, not its JSON\. Create it with: terraform plan -out/],
     ['{"@level":"info"}\n{"@level":"info"}\n', /holds the messages of terraform plan -json, not the plan/],
     ["[]", /plan\.json is not a Terraform plan: /],
     ['{"a": 1}', /plan\.json is not a Terraform plan: format_version: /],
@@ -118,7 +118,7 @@ describe("risks", () => {
       level: "error",
       address: "milvus_cluster.vectors",
     });
-    expect(risks[0]!.message).toContain("an empty one is formed in its place");
+    expect(risks[0]!.message).toContain("an empty one is created in its place");
   });
   test("a cluster that Terraform forgets", async () => {
     const made = plan("destroy");

@@ -95,7 +95,7 @@ test("the lines are valid logfmt", () => {
     restarted(failure, "watchdog", 2),
     restartLoop(failure, 3, 180_000),
     restartLoopOver("peer-1", "proxy", 61_000),
-    serviceDown("peer-1", ["read", "write"], 15_300, "no answer in time"),
+    serviceDown("peer-1", ["read", "write"], 15_300, "no response in time"),
     serviceUp("peer-1", 95_400),
   ];
   expect(all.map(alertLine)).toEqual([
@@ -104,7 +104,7 @@ test("the lines are valid logfmt", () => {
     'COMPONENT_RESTART node=peer-1 component=proxy reason="said \\"no\\"" by=watchdog count=2',
     'COMPONENT_RESTART_LOOP node=peer-1 component=proxy restarts=3 window=180s action=retrying reason="said \\"no\\""',
     "COMPONENT_RESTART_LOOP node=peer-1 component=proxy action=released after=61s",
-    'SERVICE_DOWN_ALERT node=peer-1 cannot="read and write" down_for=15s reason="no answer in time"',
+    'SERVICE_DOWN_ALERT node=peer-1 cannot="read and write" down_for=15s reason="no response in time"',
     "SERVICE_UP_ALERT node=peer-1 was_down=95s",
   ]);
 });
@@ -139,7 +139,7 @@ test("Alertmanager: PEER_UP_ALERT resolves the alert about the same peer", async
 
 test("Alertmanager: SERVICE_UP_ALERT resolves the alert, whatever had failed", async () => {
   const alerts = alertsIn("alertmanager");
-  alerts.raise(serviceDown("peer-1", ["write"], 15_000, "no answer in time"));
+  alerts.raise(serviceDown("peer-1", ["write"], 15_000, "no response in time"));
   alerts.raise(serviceUp("peer-1", 95_000));
   await received(2);
   const [[down], [up]] = receiver.bodies as [[Posted], [Posted]];

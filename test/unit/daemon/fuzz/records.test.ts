@@ -73,7 +73,7 @@ test("any checkpoint of Milvus is reset to the beginning, or refused", () => {
     try {
       changed = atBeginning(Buffer.from(bytes));
     } catch (error) {
-      return expect(String(error)).toMatch("can't read a checkpoint of Milvus in etcd");
+      return expect(String(error)).toMatch("can't read a Milvus checkpoint in etcd");
     }
     expect(atBeginning(changed)).toEqual(changed);
   });

@@ -243,7 +243,7 @@ test("a VM that was set up again gets its old place, unless the old daemon still
   const bootstrap = await begun();
   await bootstrap.join(await request(2));
   await expect(bootstrap.join(await request(2))).rejects.toThrow(
-    /has already joined with another key, and its daemon answers/,
+    /has already joined with another key, and its daemon responds/,
   );
   daemon({ name: "peer-2" }).up = false;
   expect((await bootstrap.join(await request(2))).joined).toBe(2);

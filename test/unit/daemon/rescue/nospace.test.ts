@@ -78,7 +78,7 @@ test("compacts, then defragments the followers, then the leader, and clears the 
 
 test("refuses to free space without an alarm, unless forced", async () => {
   const etcd = new FakeEtcd();
-  await expect(free(etcd)).rejects.toThrow('etcd of "blue" has room');
+  await expect(free(etcd)).rejects.toThrow('etcd of "blue" has free space');
   expect(etcd.done).toEqual([]);
   expect((await free(etcd, true)).disarmed).toEqual([]);
 });

@@ -73,7 +73,7 @@ describe("refuses the rescue", () => {
       "if all peers that should rejoin are part of etcd",
       found([serving]),
       { rejoin: true },
-      /^all peers that answer are part of etcd \(peer-1\)$/,
+      /^all reachable peers are part of etcd \(peer-1\)$/,
     ],
     [
       "if there is no majority to rejoin",
@@ -85,7 +85,7 @@ describe("refuses the rescue", () => {
       "if no peer has data or a snapshot",
       found([member(1), member(2)]),
       {},
-      /^no peer of "blue" that answers has readable etcd data or a snapshot/,
+      /^no reachable peer of "blue" has readable etcd data or a snapshot/,
     ],
     [
       "if the requested source does not exist",
@@ -103,7 +103,7 @@ describe("refuses the rescue", () => {
       "if `without` names a peer that answers",
       found([member(1, { revision: 9 }), member(2)]),
       { without: ["peer-2"] },
-      /^peer-2 answers, or is not a peer/,
+      /^peer-2 is reachable, or is not a peer/,
     ],
   ] as const)("%s", (_, at, o, why) => {
     expect(planOf(at, { ...o, without: "without" in o ? [...o.without] : undefined }).refusal).toMatch(why);
@@ -228,5 +228,5 @@ test("an interrupted rescue can be repeated although etcd has quorum again, and 
 
 test("a peer without etcd is no reason to rejoin", () => {
   const at = found([member(1, { etcd: "serving", revision: 9 }), member(6, { etcd: "none" })]);
-  expect(planOf(at, { rejoin: true }).refusal).toMatch(/^all peers that answer are part of etcd/);
+  expect(planOf(at, { rejoin: true }).refusal).toMatch(/^all reachable peers are part of etcd/);
 });

@@ -24,7 +24,7 @@ export const allowUnencrypted = z
   .boolean()
   .optional()
   .describe(
-    "use the backup even if it is not encrypted, although backups.encryption is set: anybody with access to the target could have written it",
+    "use the backup even if it is not encrypted, although backups.encryption is set: anyone with access to the target could have written it",
   );
 
 /** How long a peer may take to remove a few containers. */

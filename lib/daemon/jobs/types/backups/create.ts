@@ -133,7 +133,7 @@ async function copyFiles(ctx: Context): Promise<PhysicalManifest> {
 
 const control: JobStep<Params> = {
   name: "control",
-  title: "Write a snapshot of etcd and the cluster's spec",
+  title: "Write an etcd snapshot and the cluster's spec",
   isDone: async (ctx) => ctx.result.etcd !== undefined || (await isSealed(ctx)),
   run: async (ctx) => {
     const { target } = engineOf(ctx);

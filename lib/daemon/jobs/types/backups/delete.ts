@@ -14,7 +14,7 @@ type Params = z.infer<typeof params>;
 /** Also deletes an unfinished backup. */
 export const deleteBackup: JobType<Params> = {
   name: "delete-backup",
-  title: "Delete a backup for good",
+  title: "Delete a backup permanently",
   params,
   lock: "backups",
   steps: () => [remove],

@@ -13,12 +13,12 @@ const params = z.strictObject({
 type Params = z.infer<typeof params>;
 
 const NOT_READABLE =
-  "a drill compares restored rows with those in the backup, and only Milvus can read the files that milvus-backup makes. Restore it under another name (restore-backup --rename) instead";
+  "a drill compares restored rows with those in the backup, and only Milvus can read the files that milvus-backup writes. Restore it under another name (restore-backup --rename) instead";
 
 /** Fails if restored data differ from the backup. */
 export const drillBackup: JobType<Params> = {
   name: "drill-backup",
-  title: "Restore a backup into a scratch database, compare what came back, and drop it again",
+  title: "Restore a backup into a scratch database, compare the restored data, and drop the database",
   params,
   lock: "backups",
   steps: () => [drill],

@@ -24,14 +24,17 @@ const params = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      "replace collections that exist, each once the restored one is complete; otherwise the job refuses to start",
+      "replace collections that exist, each once the restored one is complete; otherwise the job fails without restoring anything",
     ),
   keepExisting: z
     .boolean()
     .default(false)
     .describe("leave collections that exist as they are: to resume a restore"),
-  load: z.boolean().default(true).describe("load the collections that were loaded when the backup was made"),
-  dryRun: z.boolean().default(false).describe("only show what a restore would do, and what doesn't fit"),
+  load: z
+    .boolean()
+    .default(true)
+    .describe("load the collections that were loaded when the backup was created"),
+  dryRun: z.boolean().default(false).describe("only show what a restore would do, and any conflicts"),
   allowUnencrypted,
 });
 type Params = z.infer<typeof params>;
@@ -79,6 +82,6 @@ const restore: JobStep<Params> = {
 async function restored(ctx: Context, manifest: Manifest, o: RestoreOptions): Promise<RestoreReport> {
   if (isPortable(manifest)) return inWorker(ctx, "restore", { ...o, manifest, prefix: manifest.name });
   if (!isPhysical(manifest))
-    throw new Error(`this release doesn't know the engine that made "${manifest.name}"`);
+    throw new Error(`this release doesn't know the engine that created "${manifest.name}"`);
   return restorePhysically(physicalOf(ctx), { ...o, manifest });
 }

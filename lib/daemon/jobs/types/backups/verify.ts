@@ -65,7 +65,7 @@ async function manifestOf(ctx: JobContext<Params>): Promise<Manifest> {
 async function verified(ctx: JobContext<Params>, manifest: Manifest): Promise<Verified> {
   if (isPhysical(manifest)) return verifyPhysical(engineOf(ctx), manifest);
   if (!isPortable(manifest))
-    throw new Error(`this release doesn't know the engine that made "${manifest.name}"`);
+    throw new Error(`this release doesn't know the engine that created "${manifest.name}"`);
   const files = manifest.data.collections.reduce((sum, c) => sum + c.files.length, 0);
   return { files, findings: await inWorker(ctx, "verify", { manifest, prefix: manifest.name }) };
 }
