@@ -132,7 +132,7 @@ export class ErasureTrial {
     } catch (error) {
       // MinIO may refuse a large object before it has read everything, and then closes the connection.
       if (/ECONNRESET|EPIPE/.test(messageOf(error))) return this.ask(via, request, whole);
-      if (/no answer/.test(messageOf(error))) return NO_ANSWER;
+      if (/timed out after/.test(messageOf(error))) return NO_ANSWER;
       throw error;
     }
   }
