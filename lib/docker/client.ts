@@ -51,7 +51,7 @@ function answered(dial: Dial, options: DockerModem.DialOptions, ms: number): Pro
   const late = new AbortController();
   const given = options.abortSignal;
   const abortSignal = given ? AbortSignal.any([given, late.signal]) : late.signal;
-  const what = `Docker's answer to ${options.method} ${options.path.split("?")[0]}`;
+  const what = `Docker's response to ${options.method} ${options.path.split("?")[0]}`;
   return within(ms, what, again(dial, { ...options, abortSignal }), () => late.abort());
 }
 

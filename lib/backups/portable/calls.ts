@@ -85,7 +85,7 @@ export class MilvusCalls {
 
   /** The time by which Milvus orders its writes. Milvus Lite has none: there it is this machine's. */
   async now(): Promise<Moment> {
-    const what = "ask Milvus for the time";
+    const what = "get a timestamp from Milvus";
     const reply = await this.askIfKnown<{ timestamp: string }>(what, "AllocTimestamp", {});
     const tso = reply ? BigInt(reply.timestamp) : BigInt(Date.now()) << LOGICAL_BITS;
     return { tso: String(tso), at: new Date(Number(tso >> LOGICAL_BITS)).toISOString() };

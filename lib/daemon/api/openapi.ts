@@ -28,7 +28,7 @@ export function openApi(routes: readonly Route[]): Json {
       title: "milvus-onprem",
       version,
       description:
-        "Every daemon serves this API for the whole cluster. If only the leader can answer, the others redirect to it with 307.",
+        "Every daemon serves this API for the whole cluster. If only the leader can serve a request, the others redirect to it with 307.",
     },
     servers: [{ url: "/" }],
     tags: [

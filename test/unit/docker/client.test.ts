@@ -34,10 +34,10 @@ test("gives up a call at its deadline, and names the call in the error", async (
   await engine(() => undefined);
   const docker = dockerClient(socket, 200);
   await expect(docker.listContainers()).rejects.toThrow(
-    "Docker's answer to GET /containers/json: timed out after 0 s",
+    "Docker's response to GET /containers/json: timed out after 0 s",
   );
   await expect(docker.getContainer("c1").start()).rejects.toThrow(
-    "Docker's answer to POST /containers/c1/start",
+    "Docker's response to POST /containers/c1/start",
   );
   await expect(docker.getContainer("c1").logs({ follow: true, stdout: true })).rejects.toThrow(
     "/containers/c1/logs",
