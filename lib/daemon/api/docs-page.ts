@@ -25,16 +25,13 @@ export const DOCS_PAGE = `<!doctype html>
     <meta name="viewport" content="width=device-width, initial-scale=1">
     <title>milvus-onprem API</title>
     <style>body { margin: 0 }</style>
-    <script src="${SCRIPT_PATH}" defer></script>
+    <script type="module" src="${SCRIPT_PATH}"></script>
   </head>
   <body>
     <rapi-doc
       spec-url="/openapi.json"
       render-style="focused"
       theme="light"
-      load-fonts="false"
-      regular-font="system-ui, sans-serif"
-      mono-font="ui-monospace, monospace"
       show-header="false"
       schema-style="table"
       allow-server-selection="false"
