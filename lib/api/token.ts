@@ -42,9 +42,6 @@ function caPin(caPem: string): string {
 const JOIN_PREFIX = "mopj1";
 const JOIN_TOKEN = /^mopj1\.(\d{10})\.[A-Za-z0-9_-]{22}\.([A-Za-z0-9_-]{43})\.[A-Za-z0-9_-]{43}$/;
 
-/** Seconds that a join token is valid. */
-export const JOIN_TOKEN_LIFE = { min: 60, default: 3_600, max: 86_400 };
-
 /** What join tokens and read-only tokens are signed with. */
 export interface TokenSeal {
   /** Only the cluster's daemons know it. */

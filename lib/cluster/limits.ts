@@ -10,6 +10,9 @@ export const LIMITS = {
   spec: 327_680,
 } as const;
 
+/** Seconds that a join token is valid. */
+export const JOIN_TOKEN_LIFE = { min: 60, default: 3_600, max: 86_400 };
+
 /** The message doesn't quote the text, which may be a secret. */
 export function checkLength(text: string, most: number): string | undefined {
   if (text.length <= most) return undefined;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { JOIN_TOKEN_LIFE } from "../token";
+import { JOIN_TOKEN_LIFE } from "../../cluster/limits";
 import { idempotencyKey } from "./requests";
 
 const name = z.string().min(1).max(63);

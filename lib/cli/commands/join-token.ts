@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { DaemonError } from "../../api/client";
-import { JOIN_TOKEN_LIFE } from "../../api/token";
+import { JOIN_TOKEN_LIFE } from "../../cluster/limits";
 import type { JoinTokenReply } from "../../api/wire";
 import { quote } from "../../host/machine";
 import { seconds } from "../arguments";

@@ -1,5 +1,6 @@
 import { version } from "../../../package.json";
-import { JOIN_TOKEN_LIFE, type TokenSeal, newJoinToken } from "../../api/token";
+import { type TokenSeal, newJoinToken } from "../../api/token";
+import { JOIN_TOKEN_LIFE } from "../../cluster/limits";
 import type { JoinReply, JoinRequest, JoinTerms, JoinTokenReply } from "../../api/wire";
 import { hostPort } from "../../cluster/host";
 import type { PeerIdentity } from "../../cluster/identity";
