@@ -54,6 +54,11 @@ rarely("an etcd that can't recover automatically", () => {
   async function whole(): Promise<void> {
     await untilHealthy(lab, lab.vm(1));
     expect(await etcdMembers(lab)).toEqual(["peer-1", "peer-2", "peer-3"]);
+    await eventually(
+      "it is served without a reload",
+      60_000,
+      async () => (await films.count("films")) === ROWS,
+    );
     await films.reload("films");
     expect(await films.count("films")).toBe(ROWS);
     expect(await films.nearest("films")).toEqual(nearest);
