@@ -64,10 +64,10 @@ function faultsOf(lab: Lab): Fault[] {
     ),
     { ...network("30 % packet loss to 3", () => lab.loseIncoming(lab.vm(3), 0.3)), without: () => lab.vm(3) },
     // On each VM that runs it, so that the one that serves is among them.
-    ...(["proxy", "coord", "querynode"] as const).map((role): Fault => ({
+    ...(["proxy", "coord", "querynode", "nginx"] as const).map((role): Fault => ({
       name: `hung ${role}`,
       targetMs: 15_000,
-      runs: role === "querynode" ? 3 : 2,
+      runs: role === "querynode" || role === "nginx" ? 3 : 2,
       begin: (run) => hang(lab, lab.vm([1, 3, 2][run]!), role).then(() => async () => undefined),
     })),
   ];

@@ -9,6 +9,8 @@ import { familyOf } from "./version";
 export const ETCD_METRICS_PORT = 2381;
 /** Loopback port of the load balancer through which Milvus on the same peer reaches etcd. */
 export const ETCD_LOCAL_PORT = 2382;
+/** The load balancer's own health endpoint. It has another loopback address, because a new port could be taken on existing VMs. */
+export const NGINX_LIVENESS = `127.0.0.2:${ETCD_LOCAL_PORT}`;
 
 export interface PortUse {
   readonly port: number;

@@ -3,7 +3,7 @@ import { etcdPeers } from "../cluster/etcd";
 import { CA_CERT, PEER_CERT, PEER_KEY, RENDER_DIR, TLS_DIR } from "../cluster/paths";
 import { pulsarHost } from "../cluster/queue";
 import { poolPeers } from "../cluster/pool";
-import { ETCD_LOCAL_PORT } from "../cluster/ports";
+import { ETCD_LOCAL_PORT, NGINX_LIVENESS } from "../cluster/ports";
 import { peersWith } from "../cluster/roles";
 import type { ClusterSpec, MinioStorage, PeerSpec } from "../cluster/spec";
 import { isIPv6 } from "../cluster/validators";
@@ -64,6 +64,10 @@ ${TEMP_PATHS.map((name) => `  ${name}_temp_path ${SOCKET_DIR}/${name};`).join("\
     location = /status {
       stub_status;
     }
+  }
+  server {
+    listen ${NGINX_LIVENESS};
+    return 204;
   }
 }
 

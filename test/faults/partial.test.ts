@@ -67,6 +67,16 @@ test("the link between peer-1 and peer-3 is cut: one is out of service until it 
   expect(["peer-1", "peer-3"]).toContain(out);
 });
 
+rarely("nginx hangs on Pulsar's host: it is restarted, and every load balancer serves again", async () => {
+  const clients = await clientsOf(cluster, lab.vms);
+  await hang(lab, lab.vm(2), "nginx");
+  await clients.settled(10, SERVICE_MS);
+  console.log(clients.noticed());
+  await untilHealthy(lab, lab.vm(1));
+  expect(await clients.stop()).toEqual([]);
+  expect(await actionsSince(lab, since)).toContain("peer-2 force-restart nginx");
+});
+
 rarely("Pulsar hangs: it is killed without its stop grace period, and no row is lost", async () => {
   const clients = await clientsOf(cluster, lab.vms);
   await hang(lab, lab.vm(2), "pulsar");

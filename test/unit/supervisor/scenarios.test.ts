@@ -256,6 +256,14 @@ describe("containers", () => {
     await recovers();
   });
 
+  test("a hung nginx on Pulsar's host is killed within 8 s, and nothing else is", async () => {
+    await start();
+    c.vm(2).frozen.add("nginx");
+    await c.run(8_000);
+    expect(c.actions(...RESTARTS)).toEqual(["peer-2 force-restart nginx"]);
+    await recovers();
+  });
+
   test("under pressure, nothing that makes progress is restarted, and an alert reports it", async () => {
     await start();
     for (const vm of c.vms) {
@@ -395,6 +403,7 @@ describe("the virtual IP", () => {
     await start();
     const [holder] = c.holders as [Vm];
     holder.frozen.add("nginx");
+    holder.daemon!.holds.set("clean-up", "*", "maintenance", 60_000); // or a restart would end the fault
     await c.until("it has moved", 30_000, () => c.holders.length === 1 && c.holders[0] !== holder);
   });
 

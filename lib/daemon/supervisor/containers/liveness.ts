@@ -1,4 +1,5 @@
 import { hostPort, peerOf } from "../../../cluster/host";
+import { NGINX_LIVENESS } from "../../../cluster/ports";
 import { pulsarHealthUrl, pulsarHost } from "../../../cluster/queue";
 import { roleOf } from "../../../cluster/roles";
 import type { ClusterSpec } from "../../../cluster/spec";
@@ -6,6 +7,8 @@ import type { Component, Components } from "../../../docker/interface";
 import { type Http, HttpTimeout } from "../../../util/http";
 
 const TIMEOUT_MS = 1_000;
+/** How late a timeout may fire while the daemon is running normally. */
+const STALL_MS = 250;
 /** A starved process still gets some CPU time in this period. */
 const FROZEN_MS = 2_000;
 /** What a waiting health check may use in that period: it runs in the same cgroup. An idle role uses ten times as much. */
@@ -63,10 +66,13 @@ export class Liveness {
   ): Promise<void> {
     const { http, components, now } = this.options;
     const url = urlOf(spec, self, service, isServing);
+    const sentMs = now();
     const response = url && (await http.get(url, TIMEOUT_MS).catch((error: unknown) => error));
     // The port of a hung component is blocked, so its requests fail at once.
     const isBlocked = response instanceof Error && this.hung.includes(service);
     const isLate = response instanceof HttpTimeout;
+    // The daemon itself has stalled, and may not have sent the request. An idle nginx would then look hung.
+    if (isLate && now() - sentMs > TIMEOUT_MS + STALL_MS) return;
     if (!isLate && !isBlocked && health !== "unhealthy") return this.forget(service);
     const cpuNs = await components.cpuNs(service);
     if (cpuNs === undefined) return this.forget(service);
@@ -85,6 +91,7 @@ function urlOf(spec: ClusterSpec, self: string, service: string, isServing: bool
   // Pulsar logs each request, and can't be hung while clients can write.
   if (service === "pulsar")
     return !isServing && pulsarHost(spec) === self ? pulsarHealthUrl(spec) : undefined;
+  if (service === "nginx") return `http://${NGINX_LIVENESS}/`;
   if (service === "minio")
     return `https://${hostPort(peerOf(spec, self).address, spec.ports.minio)}/minio/health/live`;
   const role = roleOf(spec, service);

@@ -1,3 +1,4 @@
+import { NGINX_LIVENESS } from "../../../../lib/cluster/ports";
 import { pulsarHost } from "../../../../lib/cluster/queue";
 import { RESUME_PROBES } from "../../../../lib/daemon/supervisor/virtual-ip/host-address";
 import { rolesIn } from "../../../../lib/cluster/roles";
@@ -257,7 +258,7 @@ export class Daemon {
       url.includes(`:${spec.ports.milvusMetricsBase + i}/`),
     );
     const other = url.includes("/minio/") ? "minio" : url.includes("/admin/") ? "pulsar" : "etcd";
-    const service = role?.name ?? other;
+    const service = url.includes(NGINX_LIVENESS) ? "nginx" : (role?.name ?? other);
     if (!vm.runs(service)) throw new Error("connect ECONNREFUSED");
     if (!vm.frozen.has(service) && !vm.slow.has(service))
       return service !== "etcd" || etcd.isHealthy(vm) ? 200 : 503;
