@@ -51,7 +51,9 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   "hung role": {
     deadlineMs: () => 12_000,
     begin: (c, vm) => (
-      vm.frozen.add(c.random.pick(["proxy", "querynode", "coord", "nginx"].filter((s) => vm.containers.has(s)))),
+      vm.frozen.add(
+        c.random.pick(["proxy", "querynode", "coord", "nginx"].filter((s) => vm.containers.has(s))),
+      ),
       none
     ),
   },
