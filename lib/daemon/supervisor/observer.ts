@@ -214,7 +214,7 @@ export class Observer {
       links.some(({ to }) => from === name || to === name),
     );
     if (this.detector.isSuspect(name, heartbeats.last(name)) || isAccused)
-      this.tasks.run(`probing ${name}`, 0, () => this.detector.probe(s.spec, peer, isBlocked(name)));
+      this.tasks.run(`probing ${name}`, 0, () => this.detector.probe(s.spec, peer, () => isBlocked(name)));
   }
 
   private checkComponents(s: ClusterSnapshot, { restartEtcd }: Actors): void {

@@ -64,14 +64,16 @@ export class FailureDetector {
   }
 
   /** One round of probes. While a peer `isBlocked`, this host itself resets connections to all its ports but the daemon's. */
-  async probe(spec: ClusterSpec, { name, address }: PeerAddress, isBlocked: boolean): Promise<void> {
+  async probe(spec: ClusterSpec, { name, address }: PeerAddress, isBlocked: () => boolean): Promise<void> {
     const ips = this.prober.resolve(address);
     if (ips.length === 0) return;
     const state = this.stateOf(name);
     const responds = async (port: number): Promise<boolean> =>
-      (await Promise.all(ips.map((ip) => this.prober.connect(ip, port)))).some((c) => c !== "failed");
+      (await Promise.all(ips.map((ip) => this.prober.connect(ip, port)))).some((c) => c !== "failed") &&
+      // The block may have begun during this round.
+      (port === spec.ports.daemon || !isBlocked());
     // A firewall may have closed only the daemon's port, or the accept queue of a stalled daemon is full.
-    const others = state.isDaemonPortDown && !isBlocked ? remotePorts(spec, name) : [];
+    const others = state.isDaemonPortDown && !isBlocked() ? remotePorts(spec, name) : [];
     const ports = [...Array<number>(PROBES).fill(spec.ports.daemon), ...others];
     const startedMs = this.now();
     const results = await Promise.all(ports.map(responds));
