@@ -2,6 +2,7 @@
 import { parse } from "yaml";
 import type { Lab, Vm } from "../../lab";
 import { MILVUS_CA, RENDER_DIR } from "../../lib/cluster/paths";
+import { REDISCOVERY_S } from "../../lib/minio/heal";
 import { eventually } from "../support/eventually";
 import { onlyLong } from "../support/long";
 import { actionsSince, clientsOf, hang, withVirtualIp } from "../support/partial-faults";
@@ -116,6 +117,9 @@ rarely(
 );
 
 rarely("while automatic actions are paused, nothing is restarted; afterwards it is", async () => {
+  // An earlier fault may have left MinIO to be healed.
+  await new Promise((resolve) => setTimeout(resolve, (REDISCOVERY_S + 15) * 1000));
+  since = new Date().toISOString();
   await onPeer(lab, 1, "milvus-onprem pause --reason 'a test'");
   await onPeer(lab, 3, "docker kill milvus-indexnode && docker restart milvus-onprem");
   await new Promise((resolve) => setTimeout(resolve, 70_000));

@@ -10,6 +10,8 @@ const HEALTH = `http://127.0.0.1:${ETCD_METRICS_PORT}/health?exclude=NOSPACE`;
 const STATUS_TIMEOUT_MS = 2_000;
 /** The leases of Milvus' roles outlast a shorter pause. */
 const PAUSE_MS = 5_000;
+/** For how long a successful check shows that the member leads. Under load, checks can time out for minutes. */
+const LED_MS = 15_000;
 /** Time for a member to learn that another one leads now. */
 const SETTLE_MS = 5_000;
 
@@ -28,6 +30,7 @@ export interface LocalEtcdOptions {
 export class LocalEtcd {
   /** At the last check. */
   led = false;
+  private checkedMs = -Infinity;
   private missed = 0;
   private runnableMs = 0;
   /** When the VM resumed, if the member led before and hasn't been checked since. */
@@ -62,7 +65,9 @@ export class LocalEtcd {
   noteStall(ms: number): void {
     const before = this.runnableMs;
     this.runnableMs = this.options.runnableMs();
-    if (ms - (this.runnableMs - before) >= PAUSE_MS && this.led) this.resumedMs = this.options.now();
+    const nowMs = this.options.now();
+    const ledBefore = this.led && nowMs - ms - this.checkedMs <= LED_MS;
+    if (ledBefore && ms - (this.runnableMs - before) >= PAUSE_MS) this.resumedMs = nowMs;
   }
 
   /**
@@ -77,7 +82,7 @@ export class LocalEtcd {
     const isSettling = resumedMs !== undefined && this.options.now() - resumedMs < SETTLE_MS;
     if (isSettling && leads !== false) return false;
     this.resumedMs = undefined;
-    this.led = leads ?? this.led;
+    if (leads !== undefined) [this.led, this.checkedMs] = [leads, this.options.now()];
     return isSettling;
   }
 }

@@ -41,6 +41,16 @@ test("a stall in which the daemon waited for a CPU is no VM pause", async () => 
   expect(await etcd.checkLeadership()).toBe(false);
 });
 
+test("a member that may have lost its leadership long before a stall is not restarted", async () => {
+  const { at, etcd } = member();
+  at.leads = true;
+  await etcd.checkLeadership();
+  // No check has succeeded since.
+  Object.assign(at, { ms: 120_000, leads: false });
+  etcd.noteStall(6_000);
+  expect(await etcd.checkLeadership()).toBe(false);
+});
+
 test("a member lags after three failed health checks in a row, if others respond", async () => {
   const { at, isLaggingAfter } = member();
   at.status = undefined;
