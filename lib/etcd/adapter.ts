@@ -208,8 +208,7 @@ export class EtcdAdapter implements Store, EtcdMembership {
   }
 
   async memberStatus(clientUrl: string): Promise<MemberStatus> {
-    const member = this.clients.get(clientUrl);
-    if (!member) throw new Error(`${clientUrl} is not a member of this cluster`);
+    const member = this.member(clientUrl);
     const [status, list] = await Promise.all([
       member.maintenance.status(),
       member.cluster.memberList({ linearizable: false }),
@@ -224,8 +223,22 @@ export class EtcdAdapter implements Store, EtcdMembership {
     };
   }
 
+  async moveLeader(fromUrl: string, toUrl: string): Promise<boolean> {
+    const { leader, header } = await this.member(toUrl).maintenance.status();
+    const { maintenance } = this.member(fromUrl);
+    if (leader === header.member_id || leader !== (await maintenance.status()).header.member_id) return false;
+    await maintenance.moveLeader({ targetID: header.member_id });
+    return true;
+  }
+
   close(): void {
     for (const client of this.clients.values()) client.close();
+  }
+
+  private member(clientUrl: string): EtcdClient {
+    const member = this.clients.get(clientUrl);
+    if (!member) throw new Error(`${clientUrl} is not a member of this cluster`);
+    return member;
   }
 
   /** Explains what to do when etcd is full. */

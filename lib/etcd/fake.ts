@@ -109,6 +109,12 @@ export class MemoryStore implements Store {
       yield hash;
     })();
   }
+  async moveLeader(fromUrl: string, toUrl: string): Promise<boolean> {
+    const { isLeader } = await this.memberStatus(fromUrl);
+    if (isLeader) this.leaderAddress = new URL(toUrl).hostname;
+    return isLeader;
+  }
+
   async memberStatus(url: string): Promise<MemberStatus> {
     this.answer();
     const why = this.refusing.get(url);

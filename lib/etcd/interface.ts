@@ -34,6 +34,8 @@ export interface Store {
   snapshot(signal: AbortSignal): Promise<AsyncIterable<Buffer>>;
   /** One member's own view, by its client URL. */
   memberStatus(clientUrl: string): Promise<MemberStatus>;
+  /** Transfers the leadership between two members, by their client URLs. Returns false if the first doesn't lead. */
+  moveLeader(fromUrl: string, toUrl: string): Promise<boolean>;
   close(): void;
 }
 

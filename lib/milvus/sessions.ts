@@ -19,18 +19,19 @@ export function activeCoordinators(sessions: Sessions, address: string): string[
 }
 
 /**
- * Coordinators in a role's process that have no session, active or standby. Seen with Milvus 2.3.5: a standby's lease expired while it was
- * connected to an etcd member that had vanished. It keeps running, reports itself healthy, and forever tries to take over with the expired
- * lease ("requested lease not found"). Only a restart helps.
+ * Sessions that a proxy, or the coordinators in a role's process, should have and don't. Seen with Milvus 2.3.5: after a partition, such a
+ * process can keep running, and report itself healthy. A standby forever tries to take over with its expired lease ("requested lease not
+ * found"), and a proxy neither registers again nor exits. Only a restart helps.
  */
-export function lostSessions({ activeStandby }: ProcessSpec, sessions: Sessions, address: string): string[] {
+export function lostSessions(role: ProcessSpec, sessions: Sessions, address: string): string[] {
   const hasSession = (name: string): boolean =>
     Object.entries(sessions).some(
       ([key, session]) => key.startsWith(`${MILVUS_SESSIONS}${name}-`) && isAt(session, address),
     );
+  if (role.name === "proxy") return hasSession(role.name) ? [] : [role.name];
   // During an upgrade to 2.6, one mixcoord runs while the committed spec still names three coordinators.
   if (hasSession("mixcoord")) return [];
-  return activeStandby.map((section) => section.toLowerCase()).filter((name) => !hasSession(name));
+  return role.activeStandby.map((section) => section.toLowerCase()).filter((name) => !hasSession(name));
 }
 
 /** Names of Milvus' roles that run at an address. A session ends seconds after its process. */

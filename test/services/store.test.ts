@@ -242,6 +242,19 @@ test("when etcd has reached its quota, writes fail with a solution, reads work, 
   await eventually("writes go on", 30_000, async () => (await write()) !== "");
 });
 
+test("the leadership is only moved from the member that has it", async () => {
+  const store = open();
+  const urls = etcd.members.map(({ url }) => url);
+  const leader = async (): Promise<string | undefined> => {
+    const statuses = await Promise.all(urls.map((url) => store.memberStatus(url)));
+    return urls[statuses.findIndex(({ isLeader }) => isLeader)];
+  };
+  const from = (await leader())!;
+  const [to, third] = urls.filter((url) => url !== from) as [string, string];
+  expect([await store.moveLeader(third, to), await leader()]).toEqual([false, from]);
+  expect([await store.moveLeader(from, to), await leader()]).toEqual([true, to]);
+});
+
 test("etcd's leader hands over before it is removed, so there is always a leader", async () => {
   const store = open();
   const statusOf = ({ url }: { url: string }) => store.memberStatus(url);

@@ -127,6 +127,7 @@ export class SignedStore implements Store {
   readonly limitAccess: Store["limitAccess"] = (rules) => this.store.limitAccess(rules);
   readonly accessIsLimited: Store["accessIsLimited"] = () => this.store.accessIsLimited();
   readonly snapshot: Store["snapshot"] = (signal) => this.store.snapshot(signal);
+  readonly moveLeader: Store["moveLeader"] = (from, to) => this.store.moveLeader(from, to);
   readonly memberStatus: Store["memberStatus"] = (clientUrl) => this.store.memberStatus(clientUrl);
   readonly close: Store["close"] = () => this.store.close();
 }

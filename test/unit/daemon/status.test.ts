@@ -309,8 +309,11 @@ describe("the status of one peer", () => {
     expect(lostSessions(coord, sessions, "198.18.0.11")).toEqual([]);
     expect(lostSessions(coord, sessions, "198.18.0.12")).toEqual(["datacoord"]);
     expect(lostSessions(coord, sessions, "198.18.0.1")).toEqual(["rootcoord", "querycoord", "datacoord"]);
-    const proxy = familyOf(spec.version).roles.find((role) => role.name === "proxy")!;
-    expect(lostSessions(proxy, sessions, "198.18.0.1")).toEqual([]);
+    const role = (wanted: string) => familyOf(spec.version).roles.find(({ name }) => name === wanted)!;
+    expect(lostSessions(role("querynode"), sessions, "198.18.0.1")).toEqual([]);
+    expect(lostSessions(role("proxy"), sessions, "198.18.0.11")).toEqual(["proxy"]);
+    const proxies = { "by-dev/meta/session/proxy-3": session("198.18.0.11:19529") };
+    expect(lostSessions(role("proxy"), proxies, "198.18.0.11")).toEqual([]);
   });
 });
 

@@ -143,6 +143,18 @@ describe("a broken link", () => {
     expect(out()).toBe(`peer-${n}`);
   });
 
+  test("moves etcd's leadership off the peer first, so that there is no election", async () => {
+    await start();
+    c.etcd.leader = c.vm(1);
+    c.cut(c.vm(2), [c.vm(1)]);
+    c.onUpdate = () => expect(c.etcd.leader).toBeDefined();
+    await c.run(10_000);
+    expect(c.actions("move-leader", "take-out-of-service")).toEqual([
+      "peer-3 move-leader etcd",
+      "peer-3 take-out-of-service peer-1",
+    ]);
+  });
+
   test.each([1, 2, 3, 4, 5])(
     "packet loss takes out the peer that has it, unless that hosts Pulsar (seed %i)",
     async (seed) => {
@@ -308,12 +320,15 @@ describe("containers", () => {
     expect(vm.rules?.avoided).toEqual([c.spec.ports.etcdClient]);
   });
 
-  test("a coordinator that has lost its session is restarted", async () => {
+  test.each([
+    ["coord", "rootcoord"],
+    ["proxy", "proxy"],
+  ])("a %s that has lost its session, and runs on, is restarted", async (service, name) => {
     await start();
-    const [, session] = [...c.etcd.kv].find(([key]) => key.startsWith(`${MILVUS_SESSIONS}rootcoord-`))!;
+    const [, session] = [...c.etcd.kv].find(([key]) => key.startsWith(`${MILVUS_SESSIONS}${name}-`))!;
     c.etcd.expire(session.lease!);
     await c.run(11_000);
-    expect(c.actions(...RESTARTS)).toEqual(["peer-1 force-restart coord"]);
+    expect(c.actions(...RESTARTS)).toEqual([`peer-1 force-restart ${service}`]);
   });
 });
 

@@ -3,7 +3,7 @@ import type { ClusterSpec } from "../../../cluster/spec";
 import type { Component } from "../../../docker/interface";
 import { lostSessions, type Sessions } from "../../../milvus/sessions";
 
-/** A coordinator without its sessions in etcd is unhealthy, whatever its health check says. */
+/** A coordinator or proxy without its sessions in etcd is unhealthy, whatever its health check says. */
 export function withSessions(found: Component, sessions: Sessions, spec: ClusterSpec, at: string): Component {
   const role = roleOf(spec, found.service);
   const lost = role && found.health === "healthy" ? lostSessions(role, sessions, at) : [];

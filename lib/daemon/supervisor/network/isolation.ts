@@ -1,8 +1,11 @@
+import { hasEtcd } from "../../../cluster/etcd";
 import { peerOf } from "../../../cluster/host";
 import { oncePerSpec } from "../../../cluster/once";
 import { roleOf } from "../../../cluster/roles";
 import type { ClusterSpec } from "../../../cluster/spec";
 import type { Store } from "../../../etcd/interface";
+import { etcdClientUrl } from "../../../render";
+import { within } from "../../../util/wait";
 import type { ClusterKeys } from "../../store/keys";
 import type { OutOfServiceRecord } from "../../store/records";
 import type { EventSink } from "../events";
@@ -28,11 +31,16 @@ const HOLD_MS = { first: 30_000, longest: 480_000, forgottenAfter: 600_000 };
 
 /** Each peer notices the return of a dead one at another moment. Until all have, that looks like a cut link. */
 const RETURN_MS = 5_000;
+/** A transfer of etcd's leadership takes milliseconds. Over a lossy link, an election is quicker. */
+const TRANSFER_MS = 1_000;
+
+const TAKE_OUT = "take-out-of-service";
+const RETURN = "return-to-service";
 
 export interface IsolationOptions extends Pick<Prober, "resolve"> {
   readonly tasks: Tasks;
   readonly keys: ClusterKeys;
-  readonly store: Pick<Store, "range" | "commit" | "revokeLease" | "leaseKeys">;
+  readonly store: Pick<Store, "range" | "commit" | "revokeLease" | "leaseKeys" | "moveLeader">;
   readonly block: (blocked: Blocked) => Promise<void>;
   readonly events: EventSink;
 }
@@ -159,6 +167,7 @@ export class Isolation {
 
   /** Any peer may write the record: a leader election would take too long. etcd's quorum and compare-and-swap admit one decision. */
   private updateRecord(s: ClusterSnapshot): void {
+    const { tasks } = this.options;
     const record = s.records?.outOfService;
     const isGood = record && hasGoodLinks(s, record.value.peer);
     this.goodSinceMs = isGood ? (this.goodSinceMs ?? s.nowMs) : undefined;
@@ -169,7 +178,8 @@ export class Isolation {
       const reason =
         whyObsolete(s, record.value) ?? (isDue && `its links were healthy for ${holdMs / 1000} s`);
       // A stale or isolated view must not decide, so a peer never returns itself.
-      if (reason && peer !== s.self) this.write("return-to-service", peer, reason, record.modRevision);
+      if (reason && peer !== s.self)
+        tasks.run(RETURN, 0, () => this.write(RETURN, peer, reason, record.modRevision));
       return;
     }
     // The peer that has returned may be this one.
@@ -179,21 +189,33 @@ export class Isolation {
     const isFlapping = s.nowMs - this.lastHold.atMs < HOLD_MS.forgottenAfter;
     const holdMs = isFlapping ? Math.min(2 * this.lastHold.ms, HOLD_MS.longest) : HOLD_MS.first;
     const { address } = peerOf(s.spec, next.peer);
-    this.write("take-out-of-service", next.peer, next.reason, "0", { ...next, address, holdMs });
+    tasks.run(TAKE_OUT, 0, async () => {
+      await this.takeEtcdLeadership(s, next.peer);
+      await this.write(TAKE_OUT, next.peer, next.reason, "0", { ...next, address, holdMs });
+    });
   }
 
-  private write(
+  /** Writes that are forwarded to a blocked leader are lost. A standby coordinator would wait 7 s for etcd's timeout before it tries again. */
+  private async takeEtcdLeadership({ spec, self }: ClusterSnapshot, from: string): Promise<void> {
+    const { store, events } = this.options;
+    if (from === self || ![from, self].every((name) => hasEtcd(spec, { name }))) return;
+    const urlOf = (name: string): string => etcdClientUrl(spec, peerOf(spec, name));
+    const moved = within(TRANSFER_MS, "etcd", store.moveLeader(urlOf(from), urlOf(self)));
+    // After a failure, the other members elect a leader.
+    if (await moved.catch(() => false))
+      events.record("move-leader", "etcd", `${from} is about to be taken out of service`);
+  }
+
+  private async write(
     action: string,
     peer: string,
     why: string,
     expected: string,
     record?: OutOfServiceRecord,
-  ): void {
-    const { tasks, store, keys, events } = this.options;
-    tasks.run(action, 0, async () => {
-      const value = record && JSON.stringify(record);
-      if (await store.commit([{ key: keys.outOfService, value, expected }])) events.record(action, peer, why);
-    });
+  ): Promise<void> {
+    const { store, keys, events } = this.options;
+    const value = record && JSON.stringify(record);
+    if (await store.commit([{ key: keys.outOfService, value, expected }])) events.record(action, peer, why);
   }
 }
 

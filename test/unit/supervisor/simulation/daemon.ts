@@ -203,6 +203,11 @@ export class Daemon {
     ]);
     return {
       ...Object.fromEntries(calls),
+      moveLeader: async (fromUrl: string) => {
+        const leads = etcd.leader !== undefined && fromUrl.includes(`${etcd.leader.address}:`);
+        if (leads) etcd.leader = vm;
+        return leads;
+      },
       memberStatus: async () => ({ isLeader: etcd.leader === vm }),
     } as Store;
   }

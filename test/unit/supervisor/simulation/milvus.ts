@@ -18,8 +18,8 @@ interface Role {
 }
 
 /**
- * A model of Milvus 2.3. Requests wait for every role that has a session, so all of those must reach each other. A role that has lost its
- * session exits, except for a coordinator, which stays and never works again.
+ * A model of Milvus 2.3. Requests wait for every role that has a session, so all of those must reach each other. A query node that has lost
+ * its session exits. A coordinator or proxy stays, and never works again.
  */
 export class Milvus {
   private readonly roles: Role[];
@@ -45,7 +45,7 @@ export class Milvus {
       if (isStarting) role.container = undefined;
       if (!vm.serves(service) || !connected.includes(vm)) continue;
       if (role.container === undefined) this.register(role);
-      else if (!etcd.renew(lease!) && service !== "coord") {
+      else if (!etcd.renew(lease!) && service === "querynode") {
         vm.exit(service, 0);
         vm.run(service);
       }
