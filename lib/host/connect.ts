@@ -19,8 +19,8 @@ export interface Connection extends Session {
   readonly jump?: Session;
 }
 
-/** For a single try: a packet that is lost in a booting network must not use up all the time. */
-const ATTEMPT_MS = 20_000;
+/** For a single try. The one at the deadline needs a round trip, and a packet lost in a booting network must not use up all the time. */
+const ATTEMPT_MS = { least: 250, most: 20_000 };
 
 /**
  * Logs in, through the jump host if there is one. Tries again until the deadline if the server doesn't answer properly.
@@ -49,7 +49,8 @@ async function login(
   const credentials = await credentialsOf(o);
   const pin = pinOf(o, target);
   const started = performance.now();
-  const left = (): number => Math.max(1, Math.min(ATTEMPT_MS, deadline - performance.now()));
+  const left = (): number =>
+    Math.max(ATTEMPT_MS.least, Math.min(ATTEMPT_MS.most, deadline - performance.now()));
   let tries = 0;
   const once = async (): Promise<Session> => {
     tries += 1;

@@ -4,7 +4,7 @@ import { ExponentialBackoff, halfJitterGenerator, type IBackoff } from "cockatie
 export interface BackoffOptions {
   readonly initialMs?: number;
   readonly maxMs: number;
-  /** No attempt begins after this time. @default Infinity */
+  /** The last attempt begins after this time. @default Infinity */
   readonly budgetMs?: number;
   readonly signal?: AbortSignal;
   /** Whether another attempt can help. */
@@ -24,9 +24,10 @@ export function backoff(o: BackoffOptions): (error?: unknown) => Promise<void> {
   let last: IBackoff<unknown> | undefined;
   return async (error) => {
     last = (last ?? delays).next(error);
-    const ms = o.delayMs?.(error) ?? last.duration;
+    const leftMs = end - performance.now();
+    const ms = o.delayMs?.(error) ?? Math.min(last.duration, leftMs);
     signal?.throwIfAborted();
-    if (o.when?.(error) === false || performance.now() + ms > end) throw error;
+    if (o.when?.(error) === false || leftMs <= 0 || ms > leftMs) throw error;
     await sleep(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
   };
 }

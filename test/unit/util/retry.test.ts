@@ -16,6 +16,15 @@ test.each([
   expect(work).toHaveBeenCalledTimes(1);
 });
 
+test("uses the whole budget, even if the next backoff would end after it", async () => {
+  const [work, start] = [failing(), performance.now()];
+  await expect(retry(work, { initialMs: 3_600_000, maxMs: 3_600_000, budgetMs: 200 })).rejects.toThrow(
+    "busy",
+  );
+  expect(performance.now() - start).toBeGreaterThanOrEqual(200);
+  expect(work.mock.calls.length).toBeGreaterThan(1);
+});
+
 test("an abort ends the delay", async () => {
   const abort = new AbortController();
   setTimeout(() => abort.abort(new Error("cancelled")), 10);
