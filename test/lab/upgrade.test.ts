@@ -97,9 +97,10 @@ if (!isThere)
   async function applied(): Promise<void> {
     await clients.settled(10, 120_000);
     clients.forget();
+    const began = Date.now();
     expect((await example.deploy()).output).toContain("Apply complete!");
     await clients.settled(20, 120_000);
-    console.log(clients.noticed());
+    console.log(`${clients.noticed()}\n${clients.commonErrors(began)}`);
     expect(Math.max(clients.longestGapMs("read"), clients.longestGapMs("write"))).toBeLessThan(
       LONGEST_GAP_MS,
     );
