@@ -36,6 +36,7 @@ export class Healer {
   private readonly uptimes = new Map<string, number>();
   /** Peers that need healing, and when they were last seen with drives offline. */
   private readonly unhealed = new Map<string, number>();
+  private wasComplete = false;
 
   private readonly now: () => number;
 
@@ -57,6 +58,11 @@ export class Healer {
     return this.seen;
   }
 
+  /** Peers that may lack objects. While MinIO first starts, its nodes are offline without missing any write. */
+  get pending(): readonly string[] {
+    return this.wasComplete ? [...this.unhealed.keys()] : [];
+  }
+
   /** Looks once, and returns a sentence about it. Every peer does, so that a new leader knows what to heal. */
   async tick(signal: AbortSignal): Promise<string> {
     const before = new Map(this.uptimes);
@@ -66,6 +72,7 @@ export class Healer {
     const restarted = nodes.filter((n) => n.uptime < (before.get(n.peer) ?? 0)).map((n) => n.peer);
     const now = this.now();
     for (const peer of [...offline, ...restarted]) this.unhealed.set(peer, now);
+    this.wasComplete ||= this.unhealed.size === 0;
     const back = [...this.unhealed].flatMap(([peer, at]) => (now - at > REDISCOVERY_S * 1000 ? [peer] : []));
     if (back.length === 0) return this.waiting(offline);
     if (this.options.isPaused?.())

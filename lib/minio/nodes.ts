@@ -85,10 +85,13 @@ function serverOf(spec: MinioSpec, peer: string, servers: readonly Server[]): Se
   return servers.find((s) => s.endpoint === endpoint);
 }
 
+/** Mount points or directories of each peer's drives. */
+export function drivePaths(spec: MinioSpec, pool: PoolSpec): readonly string[] {
+  return hasOwnDisks(pool) ? pool.mountPoints : driveDirs(spec, pool);
+}
+
 function lostDrives(spec: MinioSpec, pool: number, peer: string, drives: readonly Drive[]): LostDrive[] {
-  const wanted = spec.storage.pools[pool]!;
-  const paths = hasOwnDisks(wanted) ? wanted.mountPoints : driveDirs(spec, wanted);
-  return paths.flatMap((path, i): LostDrive[] => {
+  return drivePaths(spec, spec.storage.pools[pool]!).flatMap((path, i): LostDrive[] => {
     const drive = drives.find(({ endpoint }) => endpoint?.endsWith(`/drive${i + 1}`));
     if (!drive) return [{ peer, pool, path, state: "offline" }];
     // A new drive is "ok" for MinIO from the start, but holds nothing until it is healed.

@@ -105,7 +105,10 @@ export function driveOnPeerText(drive: LostDrive): string {
 /** What daemons report of the cluster as it is now. */
 interface Now {
   readonly tolerance?: { readonly etcd: number; readonly reads?: number; readonly writes?: number };
-  readonly peers: readonly { readonly drives?: readonly LostDrive[] }[];
+  readonly peers: readonly {
+    readonly drives?: readonly LostDrive[];
+    readonly unhealed?: readonly string[];
+  }[];
 }
 
 /** Why a change is riskier now than at other times: fewer peers may be lost than the layout promises. Undefined if that isn't so. */
@@ -115,7 +118,10 @@ export function thinText(spec: ClusterSpec, { tolerance, peers }: Now): string |
   const less = fewerLosses(resilience(spec), { etcdLost, storageLostForReads, storageLostForWrites });
   if (less.length === 0) return undefined;
   const drives = peers.flatMap((peer) => peer.drives ?? []).map(driveOnPeerText);
-  const why = drives.length > 0 ? ` (${fewOf(drives)})` : "";
+  const unhealed = [...new Set(peers.flatMap((peer) => peer.unhealed ?? []))];
+  const causes =
+    drives.length > 0 ? drives : unhealed.map((peer) => `the drives of ${peer} aren't healed yet`);
+  const why = causes.length > 0 ? ` (${fewOf(causes)})` : "";
   const texts = less.map(
     ({ what, before, after }) => `${what}: ${count(after, "peer")} may be lost now, ${before} at other times`,
   );

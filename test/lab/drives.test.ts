@@ -28,6 +28,11 @@ async function lostOn(peer: string): Promise<Record<string, string>> {
 }
 
 test("a failed drive is reported, reduces the tolerance, and blocks a reboot of another peer until it has healed", async () => {
+  await eventually(
+    "earlier faults are healed",
+    120_000,
+    async () => (await tolerance())?.reads === WHOLE.reads,
+  );
   expect(await tolerance()).toEqual(WHOLE);
   await onPeer(lab, 2, `echo broken > ${DRIVE}/.minio.sys/format.json`);
   await eventually("status names it", 120_000, async () => DRIVE in (await lostOn("peer-2")));

@@ -193,6 +193,10 @@ const peer = z
       .describe("whether clients can read and write through its load balancer; absent while that is unknown"),
     disks: z.array(disk).optional().describe("disks that hold its data"),
     drives: z.array(drive).optional().describe("its drives that are unavailable to MinIO"),
+    unhealed: z
+      .array(z.string())
+      .optional()
+      .describe("peers whose MinIO drives it has seen offline, and that aren't healed yet"),
     probeError: z
       .string()
       .optional()

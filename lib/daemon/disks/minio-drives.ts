@@ -86,6 +86,11 @@ export class MinioDrives {
     return this.nodes.flatMap(({ lost }) => lost);
   }
 
+  /** Peers whose drives were offline and aren't healed yet. */
+  get unhealed(): readonly string[] {
+    return this.healer?.pending ?? [];
+  }
+
   /** Of all drives together. */
   get capacity(): StorageCapacity | undefined {
     return this.nodes.length > 0 ? totalCapacity(this.nodes) : undefined;

@@ -3,7 +3,9 @@ import type { PeerStatus, StatusReply, StorageCapacity } from "../../api/wire";
 import { etcdPeers } from "../../cluster/etcd";
 import { hostPort } from "../../cluster/host";
 import type { PeerIdentity } from "../../cluster/identity";
+import { hasMinio } from "../../cluster/pool";
 import type { ClusterSpec, PeerAddress } from "../../cluster/spec";
+import { drivePaths } from "../../minio/nodes";
 import { type Losses, type LostDrive, resilience } from "../../plan/resilience";
 import { summary } from "../../plan/summary";
 import { messageOf, within } from "../../util/wait";
@@ -101,7 +103,23 @@ function lossesOf(
     const components = peers.find((peer) => peer.name === name)?.components;
     return components && components.find((c) => c.name === "etcd")?.health !== "healthy";
   });
-  return { etcd: sick.map(({ name }) => name), drives };
+  return { etcd: sick.map(({ name }) => name), drives: [...drives, ...unhealedDrives(spec, peers, drives)] };
+}
+
+/** MinIO reports returned drives as online, although they lack what was written meanwhile. Only the leader knows when healing ends. */
+function unhealedDrives(
+  spec: ClusterSpec,
+  peers: readonly PeerStatus[],
+  lost: readonly LostDrive[],
+): LostDrive[] {
+  if (!hasMinio(spec)) return [];
+  const isUnhealed = (peer: string): boolean =>
+    peers.some(({ unhealed }) => unhealed?.includes(peer)) && !lost.some((drive) => drive.peer === peer);
+  return spec.storage.pools.flatMap((wanted, pool) =>
+    wanted.peers
+      .filter(isUnhealed)
+      .flatMap((peer) => drivePaths(spec, wanted).map((path) => ({ peer, pool, path, state: "healing" }))),
+  );
 }
 
 function toleranceOf(spec: ClusterSpec, lost: Losses | undefined): StatusReply["tolerance"] {

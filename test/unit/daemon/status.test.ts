@@ -348,6 +348,18 @@ describe("the status of the cluster", () => {
     });
   });
 
+  test("tolerates no further loss until the leader has healed a returned peer's drives", async () => {
+    const withLeader = (change: Partial<PeerStatus>): Promise<StatusReply> =>
+      clusterStatus(
+        view(async ({ name }) => answer(name, name === "peer-3" ? change : {})),
+        false,
+      );
+    const { tolerance, resilience } = await withLeader({ unhealed: ["peer-1"] });
+    expect(tolerance).toEqual({ etcd: 1, reads: 0, writes: 0 });
+    expect(resilience.join()).toContain("is being healed on peer-1");
+    expect((await withLeader({ unhealed: ["removed"] })).tolerance).toEqual({ etcd: 1, reads: 1, writes: 1 });
+  });
+
   test("says whether clients can read and write", async () => {
     const service = { reads: { ok: true }, writes: { ok: false, since: "2026-03-01T12:01:00.000Z" } };
     const all = { ...view(async (p) => answer(p.name)), local: async () => peer("peer-2", { service }) };

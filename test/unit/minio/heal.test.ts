@@ -28,7 +28,7 @@ function pool(leads = true, incomplete?: string) {
     now += 36_000;
     return tick();
   };
-  return { nodes, healed, tick, later, fail: (error?: Error) => void (failure = error) };
+  return { healer, nodes, healed, tick, later, fail: (error?: Error) => void (failure = error) };
 }
 
 test("heals once, after all nodes use the drives of a returned peer again", async () => {
@@ -45,6 +45,25 @@ test("heals once, after all nodes use the drives of a returned peer again", asyn
   expect(await later()).toBe("healed MinIO after peer-3 returned");
   expect(await tick()).toBe("all drives are online");
   expect(healed).toHaveLength(1);
+});
+
+test("reports a peer as pending until it is healed, but not at MinIO's first start", async () => {
+  const { healer, nodes, tick, later } = pool();
+  const pendingAfterReturn = async (): Promise<readonly string[]> => {
+    nodes.set("peer-3", { drivesOnline: 0, uptime: 0 });
+    await tick();
+    nodes.set("peer-3", { drivesOnline: 4, uptime: 3 });
+    await tick();
+    const { pending } = healer;
+    await later();
+    await tick();
+    return pending;
+  };
+  expect([await pendingAfterReturn(), await pendingAfterReturn(), healer.pending]).toEqual([
+    [],
+    ["peer-3"],
+    [],
+  ]);
 });
 
 test("heals after a restart that happened between two checks", async () => {
