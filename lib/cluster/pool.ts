@@ -55,6 +55,11 @@ export function driveDirs({ dataRoot }: Pick<ClusterSpec, "dataRoot">, pool: Poo
   return Array.from({ length: pool.drivesPerPeer }, (_, i) => `${dataRoot}/minio/drive${i + 1}`);
 }
 
+/** What users call each peer's drives: their mount points, or else their directories. */
+export function drivePaths(spec: Pick<ClusterSpec, "dataRoot">, pool: PoolSpec): readonly string[] {
+  return pool.mountPoints.length > 0 ? pool.mountPoints : driveDirs(spec, pool);
+}
+
 /** Host names of a pool in URLs, in its order. */
 export function poolHosts(spec: Pick<ClusterSpec, "peers" | "name">, pool: PoolSpec): string[] {
   return pool.peers.map((name) => hostOf(peerOf(spec, name)));

@@ -137,6 +137,8 @@ export class Runtime {
       isPaused: this.isPaused,
       events: this.events,
       stopped: () => this.stopped !== undefined,
+      unhealed: () => this.records.cached?.unhealed?.value.peers,
+      setUnhealed: (peers) => this.records.commit([{ key: this.keys.unhealed, value: { peers } }]),
       log,
     });
     this.firewallReconciler = this.newFirewallReconciler();

@@ -211,7 +211,6 @@ export class View implements ClusterActions {
           certificatesEnd: (await certificates.end()).toISOString(),
           adapters: runtime?.adapters,
           drives: runtime?.drives.own,
-          unhealed: runtime?.drives.unhealed,
           snapshot: runtime?.snapshot,
           memory: hostMemory(),
           alerts: runtime?.snapshot?.firing.map((firing) => this.options.redactor.json(openAlert(firing))),

@@ -9,11 +9,15 @@ import type { MinioNode } from "./nodes";
  */
 export const REDISCOVERY_S = 35;
 
-interface HealerOptions {
+export interface HealerOptions {
   /** All nodes, as any of them reports. */
   readonly nodes: () => Promise<MinioNode[]>;
   /** Returns a description of the objects that are still incomplete. */
   readonly heal: (signal: AbortSignal) => Promise<string | undefined>;
+  /** The peers to heal, shared by all daemons. Undefined until MinIO has first had all its drives. */
+  readonly unhealed: () => readonly string[] | undefined;
+  /** Only called on the leader. */
+  readonly setUnhealed: (peers: readonly string[]) => Promise<unknown>;
   readonly isLeader: () => boolean;
   /** Healing waits while this is true. */
   readonly isPaused?: () => boolean;
@@ -35,8 +39,7 @@ export class Healer {
   private seen: readonly MinioNode[] = [];
   private readonly uptimes = new Map<string, number>();
   /** Peers that need healing, and when they were last seen with drives offline. */
-  private readonly unhealed = new Map<string, number>();
-  private wasComplete = false;
+  private readonly offlineAt = new Map<string, number>();
 
   private readonly now: () => number;
 
@@ -58,12 +61,7 @@ export class Healer {
     return this.seen;
   }
 
-  /** Peers that may lack objects. While MinIO first starts, its nodes are offline without missing any write. */
-  get pending(): readonly string[] {
-    return this.wasComplete ? [...this.unhealed.keys()] : [];
-  }
-
-  /** Looks once, and returns a sentence about it. Every peer does, so that a new leader knows what to heal. */
+  /** Looks once, and returns a sentence about it. Every peer does, because the leader may be the one that is away. */
   async tick(signal: AbortSignal): Promise<string> {
     const before = new Map(this.uptimes);
     const nodes = await this.look();
@@ -71,29 +69,38 @@ export class Healer {
     // A node may have been offline between two looks: then its uptime is shorter.
     const restarted = nodes.filter((n) => n.uptime < (before.get(n.peer) ?? 0)).map((n) => n.peer);
     const now = this.now();
-    for (const peer of [...offline, ...restarted]) this.unhealed.set(peer, now);
-    this.wasComplete ||= this.unhealed.size === 0;
-    const back = [...this.unhealed].flatMap(([peer, at]) => (now - at > REDISCOVERY_S * 1000 ? [peer] : []));
+    for (const peer of [...offline, ...restarted]) this.offlineAt.set(peer, now);
+    for (const peer of this.options.unhealed() ?? [])
+      if (!this.offlineAt.has(peer)) this.offlineAt.set(peer, now);
+    await this.share();
+    const back = [...this.offlineAt].flatMap(([peer, at]) => (now - at > REDISCOVERY_S * 1000 ? [peer] : []));
     if (back.length === 0) return this.waiting(offline);
     if (this.options.isPaused?.())
       return `drives of ${back.join(", ")} are back, but automatic actions are paused`;
     if (!this.options.isLeader()) {
-      // If the leader dies before it has healed them, MinIO's scanner still does.
-      for (const peer of back) this.unhealed.delete(peer);
+      for (const peer of back) this.offlineAt.delete(peer);
       return `drives of ${back.join(", ")} are back; the leader heals them`;
     }
     // Not retried: another peer may be offline for long, and MinIO's scanner visits these objects again.
     const incomplete = await this.options.heal(signal);
     const rest = incomplete === undefined ? "" : `, but ${incomplete}`;
     this.options.onHeal?.(`drives of ${back.join(", ")} have returned${rest}`);
-    for (const peer of back) this.unhealed.delete(peer);
+    for (const peer of back) this.offlineAt.delete(peer);
+    await this.share();
     return `healed MinIO after ${back.join(", ")} returned${rest}`;
   }
 
+  /** While MinIO first starts, its nodes are offline without missing any write. */
+  private async share(): Promise<void> {
+    const [peers, shared] = [[...this.offlineAt.keys()].sort(), this.options.unhealed()];
+    const isNews = shared ? shared.join() !== peers.join() : peers.length === 0;
+    if (isNews && this.options.isLeader()) await this.options.setUnhealed(peers);
+  }
+
   private waiting(offline: readonly string[]): string {
-    if (this.unhealed.size === 0) return "all drives are online";
+    if (this.offlineAt.size === 0) return "all drives are online";
     if (offline.length > 0) return `drives offline: ${offline.join(", ")}`;
-    return `drives of ${[...this.unhealed.keys()].join(", ")} are back: MinIO heals them once all of its nodes use them again`;
+    return `drives of ${[...this.offlineAt.keys()].join(", ")} are back: MinIO heals them once all of its nodes use them again`;
   }
 
   private async look(): Promise<readonly MinioNode[]> {

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { StorageCapacity } from "../api/wire";
 import { slice } from "../cluster/go-json";
 import { hostOf, hostPort, peerOf } from "../cluster/host";
-import { driveDirs, type MinioSpec } from "../cluster/pool";
+import { drivePaths, type MinioSpec } from "../cluster/pool";
 import type { PoolSpec } from "../cluster/spec";
 import type { LostDrive } from "../plan/resilience";
 
@@ -83,11 +83,6 @@ function serverOf(spec: MinioSpec, peer: string, servers: readonly Server[]): Se
   if (pools.length === 1 && pools[0]!.peers.length === 1) return servers[0];
   const endpoint = hostPort(hostOf(peerOf(spec, peer)), spec.ports.minio);
   return servers.find((s) => s.endpoint === endpoint);
-}
-
-/** Mount points or directories of each peer's drives. */
-export function drivePaths(spec: MinioSpec, pool: PoolSpec): readonly string[] {
-  return hasOwnDisks(pool) ? pool.mountPoints : driveDirs(spec, pool);
 }
 
 function lostDrives(spec: MinioSpec, pool: number, peer: string, drives: readonly Drive[]): LostDrive[] {

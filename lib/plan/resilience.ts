@@ -1,4 +1,5 @@
 import { etcdPeers, etcdQuorum } from "../cluster/etcd";
+import { drivePaths } from "../cluster/pool";
 import type { ClusterSpec, MinioStorage } from "../cluster/spec";
 import { poolFacts, type PoolFacts } from "../cluster/storage-facts";
 import { count, fewOf } from "./text";
@@ -18,7 +19,7 @@ export interface LostDrive {
   readonly peer: string;
   /** Its mount point, or its directory. */
   readonly path: string;
-  /** "healing", or MinIO's own word: "offline", "faulty", "corrupt", "unformatted" … */
+  /** "unhealed", "healing", or MinIO's own word: "offline", "faulty", "corrupt", "unformatted" … */
   readonly state: string;
   /** Percent that is there again, while it heals. */
   readonly healed?: number;
@@ -35,6 +36,23 @@ export interface Losses {
 }
 
 export const NO_LOSSES: Losses = { etcd: [], drives: [] };
+
+/** Adds the drives of returned peers. MinIO reports them as online, although they lack what was written meanwhile. */
+export function withUnhealed(
+  spec: ClusterSpec,
+  lost: readonly LostDrive[],
+  unhealed: readonly string[] = [],
+): LostDrive[] {
+  const pools = spec.storage.kind === "minio" ? spec.storage.pools : [];
+  const isReturned = (peer: string): boolean =>
+    unhealed.includes(peer) && !lost.some((drive) => drive.peer === peer);
+  const returned = pools.flatMap((wanted, pool) =>
+    wanted.peers
+      .filter(isReturned)
+      .flatMap((peer) => drivePaths(spec, wanted).map((path) => ({ peer, pool, path, state: "unhealed" }))),
+  );
+  return [...lost, ...returned];
+}
 
 /** What the layout survives; with `lost`, what it survives besides that. */
 export function resilience(spec: ClusterSpec, lost = NO_LOSSES): Resilience {
@@ -105,22 +123,18 @@ export function driveOnPeerText(drive: LostDrive): string {
 /** What daemons report of the cluster as it is now. */
 interface Now {
   readonly tolerance?: { readonly etcd: number; readonly reads?: number; readonly writes?: number };
-  readonly peers: readonly {
-    readonly drives?: readonly LostDrive[];
-    readonly unhealed?: readonly string[];
-  }[];
+  readonly peers: readonly { readonly drives?: readonly LostDrive[] }[];
+  readonly unhealed?: readonly string[];
 }
 
 /** Why a change is riskier now than at other times: fewer peers may be lost than the layout promises. Undefined if that isn't so. */
-export function thinText(spec: ClusterSpec, { tolerance, peers }: Now): string | undefined {
+export function thinText(spec: ClusterSpec, { tolerance, peers, unhealed }: Now): string | undefined {
   if (!tolerance) return undefined;
   const { etcd: etcdLost, reads: storageLostForReads, writes: storageLostForWrites } = tolerance;
   const less = fewerLosses(resilience(spec), { etcdLost, storageLostForReads, storageLostForWrites });
   if (less.length === 0) return undefined;
-  const drives = peers.flatMap((peer) => peer.drives ?? []).map(driveOnPeerText);
-  const unhealed = [...new Set(peers.flatMap((peer) => peer.unhealed ?? []))];
-  const causes =
-    drives.length > 0 ? drives : unhealed.map((peer) => `the drives of ${peer} aren't healed yet`);
+  const lost = peers.flatMap((peer) => peer.drives ?? []);
+  const causes = withUnhealed(spec, lost, unhealed).map(driveOnPeerText);
   const why = causes.length > 0 ? ` (${fewOf(causes)})` : "";
   const texts = less.map(
     ({ what, before, after }) => `${what}: ${count(after, "peer")} may be lost now, ${before} at other times`,

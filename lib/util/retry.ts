@@ -4,7 +4,7 @@ import { ExponentialBackoff, halfJitterGenerator, type IBackoff } from "cockatie
 export interface BackoffOptions {
   readonly initialMs?: number;
   readonly maxMs: number;
-  /** The last attempt begins after this time. @default Infinity */
+  /** The last attempt begins at this time. @default Infinity */
   readonly budgetMs?: number;
   readonly signal?: AbortSignal;
   /** Whether another attempt can help. */

@@ -193,10 +193,6 @@ const peer = z
       .describe("whether clients can read and write through its load balancer; absent while that is unknown"),
     disks: z.array(disk).optional().describe("disks that hold its data"),
     drives: z.array(drive).optional().describe("its drives that are unavailable to MinIO"),
-    unhealed: z
-      .array(z.string())
-      .optional()
-      .describe("peers whose MinIO drives it has seen offline, and that aren't healed yet"),
     probeError: z
       .string()
       .optional()
@@ -244,6 +240,10 @@ export const statusReply = z
       .object({ peer: z.string(), reason: z.string() })
       .optional()
       .describe("the peer that the others isolate because of broken links"),
+    unhealed: z
+      .array(z.string())
+      .optional()
+      .describe("peers whose MinIO drives have been offline, and aren't healed yet"),
     paused: pauseReply.optional().describe("automatic actions are off"),
     waitingFor: z.string().optional().describe("what bootstrapping waits for"),
     resilience: z.array(z.string()).describe("what else may fail without an outage, one line per layer"),

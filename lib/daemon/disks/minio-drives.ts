@@ -2,7 +2,7 @@ import type { StorageCapacity } from "../../api/wire";
 import { hasMinio, nearestFirst } from "../../cluster/pool";
 import type { ClusterSpec } from "../../cluster/spec";
 import { MinioAdapter } from "../../minio/adapter";
-import { Healer } from "../../minio/heal";
+import { Healer, type HealerOptions } from "../../minio/heal";
 import { type MinioNode, totalCapacity } from "../../minio/nodes";
 import type { LostDrive } from "../../plan/resilience";
 import type { Log } from "../../util/log";
@@ -12,7 +12,7 @@ import type { HostAdapters } from "../host";
 import type { StoredSecrets } from "../identity/secrets";
 import type { EventSink } from "../supervisor/events";
 
-export interface MinioDrivesOptions {
+export interface MinioDrivesOptions extends Pick<HealerOptions, "unhealed" | "setUnhealed"> {
   /** Name of this peer. */
   readonly self: string;
   readonly spec: () => ClusterSpec;
@@ -45,6 +45,8 @@ export class MinioDrives {
         return askOneOf(nearest, minio);
       },
       heal: (signal) => minio.heal(nearest[0]!, signal),
+      unhealed: this.options.unhealed,
+      setUnhealed: this.options.setUnhealed,
       isLeader: this.options.leads,
       isPaused: this.options.isPaused,
       onHeal: (reason) => this.options.events.record("heal", "minio", reason),
@@ -84,11 +86,6 @@ export class MinioDrives {
   /** Drives that MinIO can't use, on any peer. */
   get lost(): readonly LostDrive[] {
     return this.nodes.flatMap(({ lost }) => lost);
-  }
-
-  /** Peers whose drives were offline and aren't healed yet. */
-  get unhealed(): readonly string[] {
-    return this.healer?.pending ?? [];
   }
 
   /** Of all drives together. */

@@ -3,10 +3,8 @@ import type { PeerStatus, StatusReply, StorageCapacity } from "../../api/wire";
 import { etcdPeers } from "../../cluster/etcd";
 import { hostPort } from "../../cluster/host";
 import type { PeerIdentity } from "../../cluster/identity";
-import { hasMinio } from "../../cluster/pool";
 import type { ClusterSpec, PeerAddress } from "../../cluster/spec";
-import { drivePaths } from "../../minio/nodes";
-import { type Losses, type LostDrive, resilience } from "../../plan/resilience";
+import { type Losses, type LostDrive, resilience, withUnhealed } from "../../plan/resilience";
 import { summary } from "../../plan/summary";
 import { messageOf, within } from "../../util/wait";
 import type { DaemonState } from "../state";
@@ -54,7 +52,8 @@ export async function clusterStatus(view: ClusterView, localOnly: boolean): Prom
   // Until its next tick, the supervisor may not know of a new address, and so hasn't checked it.
   const isCurrent = known?.virtualIp?.address === address;
   const supervised = isCurrent ? known : { ...known, virtualIp: address ? { address } : undefined };
-  const lost = spec && !view.stopped ? lossesOf(spec, peers, view.lostDrives?.()) : undefined;
+  const drives = spec ? withUnhealed(spec, view.lostDrives?.() ?? [], known?.unhealed) : [];
+  const lost = spec && !view.stopped ? lossesOf(spec, peers, drives) : undefined;
   return {
     cluster: spec && {
       id: view.identity.clusterId,
@@ -89,37 +88,18 @@ export function supervision(s: ClusterSnapshot): Supervised {
     virtualIp: virtualIpStatus(s),
     brokenLinks: links.length > 0 ? links : undefined,
     outOfService: out === undefined ? undefined : { peer: out, reason },
+    unhealed: s.unhealed.length > 0 ? [...s.unhealed] : undefined,
     paused: s.paused,
   };
 }
 
 /** Peers that were not asked are assumed to be healthy. */
-function lossesOf(
-  spec: ClusterSpec,
-  peers: readonly PeerStatus[],
-  drives: readonly LostDrive[] = [],
-): Losses {
+function lossesOf(spec: ClusterSpec, peers: readonly PeerStatus[], drives: readonly LostDrive[]): Losses {
   const sick = etcdPeers(spec).filter(({ name }) => {
     const components = peers.find((peer) => peer.name === name)?.components;
     return components && components.find((c) => c.name === "etcd")?.health !== "healthy";
   });
-  return { etcd: sick.map(({ name }) => name), drives: [...drives, ...unhealedDrives(spec, peers, drives)] };
-}
-
-/** MinIO reports returned drives as online, although they lack what was written meanwhile. Only the leader knows when healing ends. */
-function unhealedDrives(
-  spec: ClusterSpec,
-  peers: readonly PeerStatus[],
-  lost: readonly LostDrive[],
-): LostDrive[] {
-  if (!hasMinio(spec)) return [];
-  const isUnhealed = (peer: string): boolean =>
-    peers.some(({ unhealed }) => unhealed?.includes(peer)) && !lost.some((drive) => drive.peer === peer);
-  return spec.storage.pools.flatMap((wanted, pool) =>
-    wanted.peers
-      .filter(isUnhealed)
-      .flatMap((peer) => drivePaths(spec, wanted).map((path) => ({ peer, pool, path, state: "healing" }))),
-  );
+  return { etcd: sick.map(({ name }) => name), drives };
 }
 
 function toleranceOf(spec: ClusterSpec, lost: Losses | undefined): StatusReply["tolerance"] {

@@ -2,7 +2,10 @@ import type { PeerStatus, ServiceStatus, StatusReply } from "../../api/wire";
 import { etcdQuorum } from "../../cluster/etcd";
 import type { ClusterSpec } from "../../cluster/spec";
 
-export type Supervised = Pick<StatusReply, "virtualIp" | "brokenLinks" | "outOfService" | "paused">;
+export type Supervised = Pick<
+  StatusReply,
+  "virtualIp" | "brokenLinks" | "outOfService" | "unhealed" | "paused"
+>;
 
 export interface Circumstances {
   /** The cluster was stopped on purpose. */

@@ -26,7 +26,6 @@ export interface LocalView {
   readonly stopped?: boolean;
   /** MinIO takes seconds to count drives when a node is away, so it is not asked while a user waits. */
   readonly drives?: MinioNode;
-  readonly unhealed?: readonly string[];
   readonly snapshot?: Pick<ClusterSnapshot, "disks" | "canary" | "nowMs" | "pressure" | "hung">;
   readonly firewallError?: string;
   readonly memory?: PeerStatus["memory"];
@@ -56,7 +55,6 @@ export async function localStatus(view: LocalView): Promise<PeerStatus> {
     ...(view.alerts?.length ? { alerts: view.alerts } : {}),
     ...(disks ? { disks: [...disks] } : {}),
     ...(drives && drives.lost.length > 0 ? { drives: [...drives.lost] } : {}),
-    ...(view.unhealed?.length ? { unhealed: [...view.unhealed] } : {}),
   };
   if (!state.spec || !view.adapters) return { ...base, components: [] };
   try {

@@ -36,6 +36,8 @@ export function keys(clusterId: string) {
     paused: `${prefix}paused`,
     /** OutOfServiceRecord. It is one key, so at most one peer is out of service. */
     outOfService: `${prefix}out-of-service`,
+    /** UnhealedRecord; absent until MinIO has first had all its drives. */
+    unhealed: `${prefix}unhealed`,
     /** TokenRecord; absent until the first rotation. Until then, the identity file of each peer has the token. */
     token: `${prefix}token`,
     /** PeerRecord. */

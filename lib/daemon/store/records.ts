@@ -55,6 +55,10 @@ export const outOfServiceRecord = record({
   holdMs: z.number().positive(),
 });
 
+/** The peers whose MinIO drives have been offline, and aren't healed yet. */
+export type UnhealedRecord = z.infer<typeof unhealedRecord>;
+export const unhealedRecord = record({ peers: z.array(z.string().min(1)) });
+
 /** The current bearer token. Every daemon uses it as soon as it sees it. */
 export type TokenRecord = z.infer<typeof tokenRecord>;
 export const tokenRecord = record({
@@ -149,6 +153,7 @@ export interface Snapshot {
   readonly stopped?: Versioned<StopRecord>;
   readonly paused?: Versioned<PauseRecord>;
   readonly outOfService?: Versioned<OutOfServiceRecord>;
+  readonly unhealed?: Versioned<UnhealedRecord>;
   /** The peer that may run Pulsar, if that can change automatically; see ClusterKeys. */
   readonly pulsar?: Versioned<string>;
   /** Name of the peer that has the virtual IP. */

@@ -13,6 +13,7 @@ import {
   stopRecord,
   tokenRecord,
   unfinishedChange,
+  unhealedRecord,
   type Versioned,
 } from "./records";
 
@@ -45,6 +46,7 @@ export function snapshotOf(
     stopped: one(keys.stopped, stopRecord),
     paused: one(keys.paused, pauseRecord),
     outOfService: one(keys.outOfService, outOfServiceRecord),
+    unhealed: one(keys.unhealed, unhealedRecord),
     pulsar,
     virtualIp: entries.get(keys.virtualIp)?.value,
     token: one(keys.token, tokenRecord),

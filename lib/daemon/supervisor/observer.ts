@@ -165,6 +165,7 @@ export class Observer {
       stopped: cached?.stopped?.value,
       paused: actors.paused,
       outOfService: (trouble?.sinceMs ?? 0) < WITHOUT_ETCD_MS ? cached?.outOfService?.value : undefined,
+      unhealed: cached?.unhealed?.value.peers ?? [],
       mayAct: !actors.paused && spec.control.watchdog === "auto",
       reports,
       unresponsive,

@@ -28,6 +28,8 @@ export interface ClusterSnapshot {
   readonly paused: PauseRecord | undefined;
   /** Ignored after 10 s without etcd: that peer's vote may be what is missing. */
   readonly outOfService: OutOfServiceRecord | undefined;
+  /** Peers whose MinIO drives lack what was written while they were offline. */
+  readonly unhealed: readonly string[];
   /** False in monitor mode, and while automatic actions are paused. */
   readonly mayAct: boolean;
   /** Recent reports by peer, including this peer's. */

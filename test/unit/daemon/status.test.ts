@@ -349,15 +349,12 @@ describe("the status of the cluster", () => {
   });
 
   test("tolerates no further loss until the leader has healed a returned peer's drives", async () => {
-    const withLeader = (change: Partial<PeerStatus>): Promise<StatusReply> =>
-      clusterStatus(
-        view(async ({ name }) => answer(name, name === "peer-3" ? change : {})),
-        false,
-      );
-    const { tolerance, resilience } = await withLeader({ unhealed: ["peer-1"] });
-    expect(tolerance).toEqual({ etcd: 1, reads: 0, writes: 0 });
-    expect(resilience.join()).toContain("is being healed on peer-1");
-    expect((await withLeader({ unhealed: ["removed"] })).tolerance).toEqual({ etcd: 1, reads: 1, writes: 1 });
+    const statusWith = (unhealed: string[]): Promise<StatusReply> =>
+      clusterStatus({ ...view(async ({ name }) => answer(name)), snapshot: { ...QUIET, unhealed } }, false);
+    const { tolerance, resilience, unhealed } = await statusWith(["peer-1"]);
+    expect([tolerance, unhealed]).toEqual([{ etcd: 1, reads: 0, writes: 0 }, ["peer-1"]]);
+    expect(resilience.join()).toContain("is unhealed on peer-1");
+    expect((await statusWith(["removed"])).tolerance).toEqual({ etcd: 1, reads: 1, writes: 1 });
   });
 
   test("says whether clients can read and write", async () => {

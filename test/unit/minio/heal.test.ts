@@ -5,7 +5,7 @@ import { MemoryLog } from "../daemon/support";
 const CAPACITY = { raw: 4000, usable: 3000, used: 0, available: 4000 };
 
 /** Three nodes whose drives a test can take offline. */
-function pool(leads = true, incomplete?: string) {
+function pool(leads = true, incomplete?: string, etcd: { unhealed?: readonly string[] } = {}) {
   const nodes = new Map(["peer-1", "peer-2", "peer-3"].map((p) => [p, { drivesOnline: 4, uptime: 100 }]));
   const healed: number[] = [];
   let failure: Error | undefined;
@@ -18,6 +18,8 @@ function pool(leads = true, incomplete?: string) {
       healed.push(healed.length);
       return incomplete;
     },
+    unhealed: () => etcd.unhealed,
+    setUnhealed: async (peers) => (etcd.unhealed = peers),
     isLeader: () => leads,
     log: new MemoryLog().log,
     clock: () => now,
@@ -28,7 +30,7 @@ function pool(leads = true, incomplete?: string) {
     now += 36_000;
     return tick();
   };
-  return { healer, nodes, healed, tick, later, fail: (error?: Error) => void (failure = error) };
+  return { etcd, nodes, healed, tick, later, fail: (error?: Error) => void (failure = error) };
 }
 
 test("heals once, after all nodes use the drives of a returned peer again", async () => {
@@ -47,23 +49,34 @@ test("heals once, after all nodes use the drives of a returned peer again", asyn
   expect(healed).toHaveLength(1);
 });
 
-test("reports a peer as pending until it is healed, but not at MinIO's first start", async () => {
-  const { healer, nodes, tick, later } = pool();
-  const pendingAfterReturn = async (): Promise<readonly string[]> => {
+test("records a peer as unhealed until it is healed, but not at MinIO's first start", async () => {
+  const { etcd, nodes, tick, later } = pool();
+  const recordedAfterReturn = async (): Promise<readonly string[] | undefined> => {
     nodes.set("peer-3", { drivesOnline: 0, uptime: 0 });
     await tick();
     nodes.set("peer-3", { drivesOnline: 4, uptime: 3 });
     await tick();
-    const { pending } = healer;
+    const { unhealed } = etcd;
     await later();
-    await tick();
-    return pending;
+    return unhealed;
   };
-  expect([await pendingAfterReturn(), await pendingAfterReturn(), healer.pending]).toEqual([
-    [],
-    ["peer-3"],
-    [],
-  ]);
+  expect([await recordedAfterReturn(), await recordedAfterReturn()]).toEqual([undefined, ["peer-3"]]);
+  expect(etcd.unhealed).toEqual([]);
+});
+
+test("a leader that starts during an outage records it", async () => {
+  const { etcd, nodes, tick } = pool(true, undefined, { unhealed: [] });
+  nodes.set("peer-3", { drivesOnline: 0, uptime: 0 });
+  await tick();
+  expect(etcd.unhealed).toEqual(["peer-3"]);
+});
+
+test("a new leader heals a peer that only the previous one has seen offline", async () => {
+  const { etcd, tick, later } = pool(true, undefined, { unhealed: ["peer-3"] });
+  await tick();
+  expect(etcd.unhealed).toEqual(["peer-3"]);
+  expect(await later()).toBe("healed MinIO after peer-3 returned");
+  expect(etcd.unhealed).toEqual([]);
 });
 
 test("heals after a restart that happened between two checks", async () => {
@@ -105,10 +118,10 @@ test("reports objects that could not be healed, and doesn't scan again for them"
 });
 
 test("leaves healing to the leader", async () => {
-  const { nodes, healed, tick, later } = pool(false);
+  const { etcd, nodes, healed, tick, later } = pool(false, undefined, { unhealed: [] });
   nodes.set("peer-3", { drivesOnline: 0, uptime: 0 });
   await tick();
   nodes.set("peer-3", { drivesOnline: 4, uptime: 3 });
   expect(await later()).toBe("drives of peer-3 are back; the leader heals them");
-  expect(healed).toHaveLength(0);
+  expect([healed, etcd.unhealed]).toEqual([[], []]);
 });

@@ -140,10 +140,8 @@ describe("what is lost already", () => {
       "reads of stored objects: 0 peers may be lost now, 1 at other times (drive /mnt/disk1 is offline on peer-1)",
     );
     expect(thinText(spec(), { tolerance: { etcd: 1, reads: 1, writes: 1 }, peers: [] })).toBeUndefined();
-    const peers = [{ unhealed: ["peer-3"] }, { unhealed: ["peer-3"] }];
-    expect(thinText(spec(), { tolerance: { etcd: 1, reads: 0, writes: 1 }, peers })).toMatch(
-      /\(the drives of peer-3 aren't healed yet\)$/,
-    );
+    const now = { tolerance: { etcd: 1, reads: 0, writes: 1 }, peers: [], unhealed: ["peer-3"] };
+    expect(thinText(spec(), now)).toMatch(/\(drive \S+ is unhealed on peer-3, /);
     // An older daemon reports no tolerance.
     expect(thinText(spec(), { peers: [] })).toBeUndefined();
   });

@@ -110,6 +110,14 @@ describe("a dead VM", () => {
 });
 
 describe("a broken link", () => {
+  test.each(["peer-1", "peer-3"])("takes out %s if its MinIO drives are unhealed", async (peer) => {
+    await start();
+    await c.etcd.commit([{ key: KEYS.unhealed, value: JSON.stringify({ peers: [peer] }) }]);
+    c.cut(c.vm(1), [c.vm(3)]);
+    await c.run(10_000);
+    expect(out()).toBe(peer);
+  });
+
   test("is named, takes one peer out of service, and the wait for its return doubles while it flaps", async () => {
     await start();
     for (const holdMs of [30_000, 60_000]) {

@@ -40,6 +40,7 @@ export const QUIET: ClusterSnapshot = {
     leads: true,
   },
   ...{ records: undefined, stopped: undefined, paused: undefined, outOfService: undefined, mayAct: true },
+  unhealed: [],
   ...{
     containers: undefined,
     hung: [],

@@ -84,18 +84,22 @@ function touches({ from, to }: BrokenLink, peer: string): boolean {
 
 /**
  * The peer without which all links are good, if the cluster can lose it. Only a peer that reaches both ends of each broken link decides,
- * because only it knows that both are alive. Never Pulsar's host: without it, no write succeeds.
+ * because only it knows that both are alive. Never Pulsar's host: without it, no write succeeds. An unhealed peer goes first:
+ * without the other end, MinIO couldn't read what that peer has missed.
  */
-export function peerToTakeOut(m: Matrix): { peer: string; reason: string } | undefined {
+export function peerToTakeOut(
+  m: Matrix & Pick<ClusterSnapshot, "unhealed">,
+): { peer: string; reason: string } | undefined {
   const broken = brokenLinks(m);
   if (broken.length === 0 || m.reports.size < quorumOf(m.spec.peers.length)) return undefined;
   if (!broken.every(({ from, to }) => reaches(m, m.self, from) && reaches(m, m.self, to))) return undefined;
   const suspect = linksLosing(m, GOOD);
-  const failovers = (peer: string): number => m.reports.get(peer)?.failovers ?? 0;
+  const cost = (peer: string): number =>
+    m.unhealed.includes(peer) ? -1 : (m.reports.get(peer)?.failovers ?? 0);
   const [peer] = [broken[0]!.to, broken[0]!.from]
     .filter((end) => suspect.every((link) => touches(link, end)))
     .filter((end) => end !== pulsarHost(m.spec) && whyIndispensable(m, end) === undefined)
-    .sort((a, b) => failovers(a) - failovers(b));
+    .sort((a, b) => cost(a) - cost(b));
   return peer === undefined ? undefined : { peer, reason: broken.map(linkText).join("; ") };
 }
 
