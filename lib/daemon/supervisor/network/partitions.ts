@@ -94,12 +94,12 @@ export function peerToTakeOut(
   if (broken.length === 0 || m.reports.size < quorumOf(m.spec.peers.length)) return undefined;
   if (!broken.every(({ from, to }) => reaches(m, m.self, from) && reaches(m, m.self, to))) return undefined;
   const suspect = linksLosing(m, GOOD);
-  const cost = (peer: string): number =>
-    m.unhealed.includes(peer) ? -1 : (m.reports.get(peer)?.failovers ?? 0);
+  const healed = (peer: string): number => (m.unhealed.includes(peer) ? 0 : 1);
+  const failovers = (peer: string): number => m.reports.get(peer)?.failovers ?? 0;
   const [peer] = [broken[0]!.to, broken[0]!.from]
     .filter((end) => suspect.every((link) => touches(link, end)))
     .filter((end) => end !== pulsarHost(m.spec) && whyIndispensable(m, end) === undefined)
-    .sort((a, b) => cost(a) - cost(b));
+    .sort((a, b) => healed(a) - healed(b) || failovers(a) - failovers(b));
   return peer === undefined ? undefined : { peer, reason: broken.map(linkText).join("; ") };
 }
 
