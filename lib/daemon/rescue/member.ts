@@ -3,8 +3,8 @@ import { SnapshotDir, verifySnapshot } from "../../backups/etcd-snapshots";
 import { dataDir } from "../../cluster/disks";
 import { DEFAULT_GRACE_SECONDS } from "../../cluster/drain";
 import { hasEtcd } from "../../cluster/etcd";
-import { peerOf } from "../../cluster/host";
-import { ROLES } from "../../cluster/schema/settings";
+import { families } from "../../cluster/families";
+import { namesOf, peerOf } from "../../cluster/host";
 import type { EtcdAdmin } from "../../etcd/admin";
 import { etcdMemberName, etcdPeerUrl } from "../../render";
 import { Conflict } from "../../util/errors";
@@ -36,7 +36,8 @@ const SWAPPED = "rescue-swapped";
 const SWAPPED_HOLD_MS = 86_400_000;
 /** Time for etcd to find a majority after all members have started. */
 const MAJORITY_MS = 120_000;
-const MILVUS: ReadonlySet<string> = new Set([...ROLES, "standalone"]);
+/** Service names of every release series, because an upgrade may be unfinished. */
+const MILVUS: ReadonlySet<string> = new Set(families.flatMap((f) => namesOf([...f.roles, f.standalone])));
 
 /** Does the steps that form etcd again on this peer. Each step can be repeated. */
 export class RescueMember {

@@ -17,17 +17,18 @@ beforeEach(async () => {
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
 /** peer-1 has replaced an earlier VM, and etcd has a disk of its own. */
-function peer(serves: () => Promise<boolean> = async () => true) {
-  const base = specOf(dir);
+function peer(serves: () => Promise<boolean> = async () => true, version = "v2.3.5", milvus = ["proxy"]) {
+  const base = { ...specOf(dir), version };
   const peers = base.peers.map((p, i) => (i === 0 ? { ...p, instance: "7f" } : p));
   const spec = { ...base, peers, dataDirs: { etcd: join(dir, "disk") } };
   const programs: Parameters<Docker["run"]>[0][] = [];
   const started: string[] = [];
+  const stopped: string[] = [];
   const docker = {
     run: async (program: (typeof programs)[number]) => (programs.push(program), { exitCode: 0 }),
     components: {
-      list: async () => [{ service: "etcd" }, { service: "proxy" }],
-      stop: async () => undefined,
+      list: async () => ["etcd", "minio", "nginx", "pulsar", ...milvus].map((service) => ({ service })),
+      stop: async (service: string) => stopped.push(service),
       start: async (service: string) => started.push(service),
     },
   };
@@ -39,7 +40,7 @@ function peer(serves: () => Promise<boolean> = async () => true) {
     ctx as unknown as TaskContext,
     admin,
   );
-  return { steps, turn, programs, started };
+  return { steps, turn, programs, started, stopped };
 }
 
 test("restores a replaced member under its own name, and to etcd's own disk", async () => {
@@ -62,3 +63,20 @@ test("a run that a newer one has replaced stops moving segments, and doesn't sta
   await expect(steps.start({ run })).rejects.toThrow(`${newer} is newer`);
   expect([signal.aborted, started]).toEqual([true, ["etcd"]]);
 });
+
+test.each([
+  ["v2.3.5", ["coord", "proxy", "querynode", "datanode", "indexnode"]],
+  ["v2.6.27", ["coord", "proxy", "querynode", "datanode", "streamingnode"]],
+  ["v2.6.27", ["standalone"]],
+  // An unfinished upgrade has started a role that the current version lacks.
+  ["v2.5.27", ["indexnode", "streamingnode"]],
+])(
+  "stops every container of Milvus %s before etcd, and starts it afterwards: %j",
+  async (version, milvus) => {
+    const { steps, started, stopped } = peer(undefined, version, milvus);
+    await steps.freeze({ run, rejoin: true });
+    expect(stopped).toEqual([...milvus, "etcd"]);
+    await steps.start({ run });
+    expect(started).toEqual(["etcd", ...milvus]);
+  },
+);
