@@ -7,6 +7,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Lab, Vm } from "../lab";
+import { debianImages } from "../lab/images/catalogue";
 import { newSecrets } from "../lib/api/credentials";
 import { certificateFiles } from "../lib/host";
 import { createCa, issueMilvusCert, issuePeerCert } from "../lib/pki";
@@ -45,7 +46,7 @@ function specOf(lab: Lab): ClusterSpec {
     storage: { pools: [{ peers: peers.map((p) => p.name), drivesPerPeer: 4 }] },
     queue: { pulsarSingleton: { host: "peer-2" } },
     registry: lab.registry,
-    images: { nginx: `${lab.registry}/nginx:1.22.1` },
+    images: debianImages(lab.registry),
   });
   if (!spec) throw new Error(problems.map((p) => p.message).join("; "));
   return spec;

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prepares a Debian or Ubuntu machine for the lab, and installs only what is missing. The lab needs root and Docker.
 #   --tests     also installs what only tests need
-#   --optional  goes on without the lab if it can't be had
+#   --images    also builds the images
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . lab/install.sh
@@ -9,14 +9,12 @@ cd "$(dirname "$0")/.."
 cache=$PWD/.cache
 options=" $* "
 wants() { [[ $options == *" $1 "* ]]; }
-is_root() { [ "$(id -u)" = 0 ]; }
 
 # Prints the elapsed time before each stage, so that you can see a slow one while it runs.
 say() { printf '[bootstrap %4d s] %s\n' "$SECONDS" "$*"; }
 
 # no_lab REASON
 no_lab() {
-  wants --optional && say "no lab: $1" && return
   echo "the lab can't start: $1" >&2
   exit 1
 }
@@ -24,7 +22,7 @@ no_lab() {
 install_packages() {
   local missing=() pair
   local wanted=(dockerd:docker.io iptables:iptables nft:nftables ip:iproute2 debootstrap:debootstrap ssh-keygen:openssh-client
-    xz:xz-utils curl:curl pgrep:procps pip:python3-pip losetup:mount mkfs.ext4:e2fsprogs)
+    mmdebstrap:mmdebstrap xz:xz-utils curl:curl pgrep:procps pip:python3-pip losetup:mount mkfs.ext4:e2fsprogs)
   ! wants --tests || wanted+=(chromium:chromium age:age puttygen:putty-tools tcsh:tcsh fish:fish)
   for pair in "${wanted[@]}"; do have "${pair%:*}" || missing+=("${pair#*:}"); done
   ! wants --tests || python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
@@ -57,25 +55,31 @@ start_docker() {
   no_lab "timed out after 30 s waiting for the Docker engine; see .cache/lab/dockerd.log"
 }
 
-# The marker has the digest of the lock file for which the modules were installed. Without it (after npm install by hand), npm checks them.
 install_node_modules() {
-  local marker=node_modules/.installed-for lock
-  lock=$(sha256sum package-lock.json)
-  [ "$(cat "$marker" 2>/dev/null)" = "$lock" ] && return
-  if ! npm ls --depth=0 >/dev/null 2>&1; then
-    say "npm packages"
-    # npm ci fails if the registry lacks packages of other platforms. npm install uses the same versions, and works.
-    npm ci --loglevel=error >/dev/null 2>&1 || npm install --no-save --loglevel=error >&2
-  fi
-  echo "$lock" >"$marker"
+  node tools/install.js
+  # The only install script that is needed: cdktf runs Terraform in a pseudo-terminal.
+  local pty=@cdktf/node-pty-prebuilt-multiarch
+  node --require $pty --eval '' 2>/dev/null || npm rebuild --loglevel=error $pty >&2
+  node_modules/.bin/tsx tools/build.ts >&2
+  say "npm packages and dist/ are ready"
 }
 
-if is_root; then
-  install_packages
-  start_docker
-else
-  no_lab "it needs root, to install packages and to run VMs as containers"
-fi
+# With a tsx of its own, because node_modules may be incomplete.
+build_images() {
+  local tsx=$tools/tsx/node_modules/.bin/tsx
+  [ -x "$tsx" ] || npm install --silent --ignore-scripts --prefix "$tools/tsx" "tsx@$(node -p 'require("./package.json").devDependencies.tsx')"
+  say "images"
+  "$tsx" lab/prebuild.ts "$@" 2>&1
+}
+
+[ "$(id -u)" = 0 ] || no_lab "it needs root, to install packages and to run VMs as containers"
+install_node_modules &
+node_modules=$!
+trap 'wait $node_modules' EXIT
+install_packages
+start_docker
 install_terraform
-install_node_modules
+! wants --images || build_images "$@"
+trap - EXIT
+wait $node_modules
 say "machine ready"

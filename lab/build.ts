@@ -17,63 +17,37 @@ export function imageOf(recipe: Recipe): string {
   return `lab/${recipe.name}:${hashOf(recipe)}`;
 }
 
-/**
- * Pulls missing official images, and builds the others, or all if none can be pulled. Builds one heavy recipe at a time, and light ones
- * meanwhile. Calls `onReady` for each image as soon as it is there, and waits for all these calls at the end.
- */
-export async function buildAll(
-  recipes: readonly Recipe[],
-  onReady: (recipe: Recipe) => Promise<void> = async () => undefined,
-): Promise<void> {
-  const missing = await filter(recipes, async (recipe) => {
-    const image = imageOf(recipe);
-    return !(await exists(image)) && !(await pullOfficial(recipe, image));
-  });
-  const there = recipes.filter((recipe) => !missing.includes(recipe));
-  const lanes = [missing.filter((recipe) => recipe.heavy), missing.filter((recipe) => !recipe.heavy)];
-  await Promise.all([...there.map(onReady), ...lanes.flatMap((lane) => inTurn(lane, onReady))]);
-}
-
-/** Starts the next build while `onReady` still works on the last image. */
-function inTurn(lane: readonly Recipe[], onReady: (recipe: Recipe) => Promise<void>): Promise<void>[] {
-  let built = Promise.resolve();
-  return lane.map((recipe) => {
-    built = built.then(() => build(recipe));
-    return built.then(() => onReady(recipe));
-  });
-}
-
-async function filter<T>(items: readonly T[], isWanted: (item: T) => Promise<boolean>): Promise<T[]> {
-  const wanted = await Promise.all(items.map(isWanted));
-  return items.filter((_, index) => wanted[index]);
+/** Pulls or builds the missing images, all at once. */
+export async function buildAll(recipes: readonly Recipe[]): Promise<void> {
+  await Promise.all(recipes.map(build));
 }
 
 const running = new Map<string, Promise<void>>();
 
-/** Builds a base once, even if two recipes need it. */
+/** Builds an image once, even if two recipes or two processes need it. */
 function build(recipe: Recipe): Promise<void> {
   const image = imageOf(recipe);
-  const known = running.get(image);
-  if (known) return known;
-  const work = buildMissing(recipe, image);
+  const work = running.get(image) ?? withLock(`image-${recipe.name}`, () => buildMissing(recipe, image));
   running.set(image, work);
   return work;
 }
 
-/** Locked, because another process may be building the same image. */
-function buildMissing(recipe: Recipe, image: string): Promise<void> {
-  return withLock(`image-${recipe.name}`, () => buildAlone(recipe, image));
-}
-
-async function buildAlone(recipe: Recipe, image: string): Promise<void> {
-  if (await exists(image)) return;
-  await stage(`image ${image} built`, async () => {
-    const context = await prepare(recipe);
-    if (recipe.base) await build(recipe.base);
-    await dockerBuild(image, context, recipe.base && { BASE: imageOf(recipe.base) });
+async function buildMissing(recipe: Recipe, image: string): Promise<void> {
+  if ((await exists(image)) || (await pullOfficial(recipe, image))) return;
+  const { base, programs, env } = recipe;
+  await stage(`image ${recipe.name} built`, async () => {
+    const [context] = await Promise.all([prepare(recipe), buildAll(parentsOf(recipe))]);
+    const parents = {
+      ...(base && { BASE: imageOf(base) }),
+      ...(programs && { PROGRAMS: imageOf(programs) }),
+    };
+    await dockerBuild(image, context, { ...env, ...parents });
     await forgetOlder(recipe);
   });
 }
+
+const parentsOf = ({ base, programs }: Recipe): Recipe[] =>
+  [base, programs].filter((one) => one !== undefined);
 
 /** Removes images and contexts of earlier versions of a recipe. Docker keeps images that a container still uses. */
 async function forgetOlder(recipe: Recipe): Promise<void> {
@@ -124,17 +98,17 @@ export async function exists(image: string): Promise<boolean> {
 
 function hashOf(recipe: Recipe): string {
   const hash = createHash("sha256");
-  if (recipe.base) hash.update(hashOf(recipe.base));
+  for (const parent of parentsOf(recipe)) hash.update(hashOf(parent));
   hash.update(JSON.stringify(recipe.env));
   const folder = join(IMAGES, recipe.folder);
   for (const file of filesOf(folder)) hash.update(file).update(readFileSync(join(folder, file)));
-  if (recipe.heavy) hash.update(readFileSync(join(IMAGES, "go.sh")));
+  if (["etcd", "minio"].includes(recipe.folder)) hash.update(readFileSync(join(IMAGES, "go.sh")));
   return hash.digest("hex").slice(0, HASH_LENGTH);
 }
 
 function filesOf(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.path, entry.name).slice(folder.length + 1))
+    .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1))
     .sort();
 }

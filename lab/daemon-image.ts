@@ -1,7 +1,7 @@
 import { chmodSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DOCKERFILE } from "../lib/host/own-image";
+import { DOCKERFILE } from "../lib/host/dockerfile";
 import { DAEMON_IMAGE } from "../lib/cluster/defaults";
 import { buildAll, dockerBuild, imageOf } from "./build";
 import { DAEMON_BASES } from "./images/catalogue";

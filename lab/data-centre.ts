@@ -1,5 +1,5 @@
 import * as faults from "./faults";
-import type { LabMilvus } from "./images/catalogue";
+import type { Debian, LabMilvus } from "./images/catalogue";
 import { withLock } from "./lock";
 import { ensureNetwork, findNetwork, removeNetwork, type LabNetwork } from "./network";
 import { stage } from "./progress";
@@ -25,13 +25,15 @@ export interface LabOptions {
   vms?: number;
   /** Whether VMs have a Docker engine. @default true */
   docker?: boolean;
+  /** Release of all VMs. @default - 13 for VM 3, and 12 for the others */
+  debian?: Debian;
   /** Size of each VM's data disk, mounted at /var/lib/milvus-onprem. @default - as large as the host's disk */
   dataDiskMiB?: number;
   /** The same host name for all VMs. @default - their own names (vm1, vm2, …) */
   hostname?: string;
   /** Versions of Milvus for which the registry has all images. @default ["2.3.5"] */
   milvus?: readonly LabMilvus[];
-  /** Whether the registry also has etcd and MinIO of release 0.1.0, for tests that upgrade its clusters. @default false */
+  /** Whether the registry also has the default etcd, and etcd and MinIO of release 0.1.0. Compiling them takes minutes. @default false */
   earlier?: boolean;
 }
 
@@ -45,9 +47,9 @@ export class Lab {
 
   /** Creates and starts what is missing. Running VMs stay as they are. */
   static async up(options: LabOptions): Promise<Lab> {
-    const { name, dataDiskMiB, hostname } = options;
+    const { name, debian, dataDiskMiB, hostname } = options;
     checkName(name);
-    const settings = { docker: options.docker ?? true, dataDiskMiB, hostname };
+    const settings = { docker: options.docker ?? true, debian, dataDiskMiB, hostname };
     await ensureRegistry(options.milvus ?? ["2.3.5"], options.earlier);
     const network = await withLock("networks", () => ensureNetwork(name, settings));
     const indexes = Array.from({ length: options.vms ?? 3 }, (_, position) => position + 1);

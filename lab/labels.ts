@@ -2,6 +2,7 @@
 export const LAB = "milvus-onprem.lab";
 export const INDEX = `${LAB}.index`;
 export const DOCKER = `${LAB}.docker`;
+export const DEBIAN = `${LAB}.debian`;
 export const DISK = `${LAB}.disk-mib`;
 export const HOSTNAME = `${LAB}.hostname`;
 

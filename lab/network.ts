@@ -1,4 +1,5 @@
-import { DISK, DOCKER, HOSTNAME, LAB, label } from "./labels";
+import type { Debian } from "./images/catalogue";
+import { DEBIAN, DISK, DOCKER, HOSTNAME, LAB, label } from "./labels";
 import { attachRegistry, detachRegistry, registryOn } from "./registry";
 import { docker, tryRun } from "./run";
 
@@ -6,6 +7,8 @@ import { docker, tryRun } from "./run";
 export interface LabSettings {
   /** Whether VMs have a Docker engine. */
   readonly docker: boolean;
+  /** Release of all VMs; undefined: both. */
+  readonly debian?: Debian;
   /** Size of each VM's data disk; undefined: as large as the host's. */
   readonly dataDiskMiB?: number;
   /** The same host name for all VMs, for tests of that mistake. */
@@ -84,6 +87,7 @@ function settingLabels(lab: string, settings: LabSettings): string[] {
   return [
     ...label(LAB, lab),
     ...label(DOCKER, settings.docker),
+    ...(settings.debian ? label(DEBIAN, settings.debian) : []),
     ...(settings.dataDiskMiB ? label(DISK, settings.dataDiskMiB) : []),
     ...(settings.hostname ? label(HOSTNAME, settings.hostname) : []),
   ];
@@ -91,6 +95,7 @@ function settingLabels(lab: string, settings: LabSettings): string[] {
 
 const settingsOf = (labels: Record<string, string>): LabSettings => ({
   docker: labels[DOCKER] !== "false",
+  debian: labels[DEBIAN] ? (Number(labels[DEBIAN]) as Debian) : undefined,
   dataDiskMiB: labels[DISK] ? Number(labels[DISK]) : undefined,
   hostname: labels[HOSTNAME],
 });

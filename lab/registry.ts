@@ -1,9 +1,10 @@
 import { HttpClient } from "../lib/util/http";
 import { buildAll, imageOf } from "./build";
-import { DAEMON_BASES, registry, servicesWith, VMS, type LabMilvus, type Recipe } from "./images/catalogue";
+import { DAEMON_BASES, registry, servicesWith, type LabMilvus, type Recipe } from "./images/catalogue";
 import { withLock } from "./lock";
 import { stage } from "./progress";
-import { docker, run, tryRun } from "./run";
+import { MANIFEST, push } from "./push";
+import { docker, tryRun } from "./run";
 import { waitFor } from "./wait";
 
 const CONTAINER = "lab-registry";
@@ -28,30 +29,20 @@ export const registryOn = (subnetPrefix: string): { ip: string; address: string 
  * the versions for which it needs images. `earlier`: see servicesWith.
  */
 export async function ensureRegistry(milvus: readonly LabMilvus[], earlier = false): Promise<void> {
-  const withServices = milvus.length > 0;
-  await withLock("images", async () => {
-    const services = withServices ? servicesWith(milvus, earlier) : [];
-    const bases = withServices ? Object.values(DAEMON_BASES) : [];
-    const vms = Object.values(VMS).map(({ docker }) => docker);
-    const serving = buildAll([registry]).then(startRegistry);
-    const published = async (recipe: Recipe): Promise<void> => {
-      await serving;
-      await publishService(recipe);
-    };
-    await Promise.all([serving, buildAll([...vms, ...services, ...bases], published)]);
+  const recipes = milvus.length > 0 ? [...servicesWith(milvus, earlier), ...Object.values(DAEMON_BASES)] : [];
+  const serving = buildAll([registry]).then(() => withLock("registry", startRegistry));
+  const published = recipes.map(async (recipe) => {
+    await Promise.all([serving, buildAll([recipe])]);
+    await withLock(`push-${recipe.name}`, () => publishService(recipe));
   });
+  await Promise.all([serving, ...published]);
 }
 
 /** Pushes a local image to the registry as `name:tag`, unless it is there already. */
 export async function publish(image: string, reference: string): Promise<void> {
   if ((await publishedId(reference)) === (await docker("image", "inspect", "--format", "{{.Id}}", image)))
     return;
-  await stage(`${reference} pushed`, async () => {
-    const target = `${FROM_HOST}/${reference}`;
-    await docker("tag", image, target);
-    await run("docker", ["push", "--quiet", target], { timeoutMs: 5 * 60_000 });
-    await docker("rmi", target);
-  });
+  await stage(`${reference} pushed`, () => push(image, FROM_HOST, reference));
 }
 
 export async function attachRegistry(network: string, ip: string): Promise<void> {
@@ -95,7 +86,7 @@ async function publishedId(reference: string): Promise<string | undefined> {
   const { status, body } = await http.send({
     method: "GET",
     url: `http://${FROM_HOST}/v2/${name}/manifests/${tag}`,
-    headers: { accept: "application/vnd.docker.distribution.manifest.v2+json" },
+    headers: { accept: MANIFEST },
     timeoutMs: ANSWER_MS,
   });
   return status === 200 ? (JSON.parse(body) as { config?: { digest: string } }).config?.digest : undefined;

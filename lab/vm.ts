@@ -1,7 +1,7 @@
 import { connect } from "node:net";
-import { imageOf } from "./build";
+import { buildAll, imageOf } from "./build";
 import { createVolume, removeVolume } from "./disk";
-import { VMS } from "./images/catalogue";
+import { vmRecipe } from "./images/catalogue";
 import { labPublicKey, PRIVATE_KEY } from "./keys";
 import { filterBy, INDEX, LAB, label } from "./labels";
 import type { LabNetwork } from "./network";
@@ -29,7 +29,6 @@ export interface Slot {
 
 const containerOf = ({ lab, index }: Slot): string => `lab-${lab}-vm${index}`;
 const addressOf = ({ network, index }: Slot): string => `${network.prefix}.${10 + index}`;
-const debianOf = ({ index }: Slot): keyof typeof VMS => (index === 3 ? 13 : 12);
 /** A directory that all VMs of a lab share, like one on a file server. Tests mount it where they need it. */
 export const SHARE = "/srv/share";
 const shareOf = (lab: string): string => `lab-${lab}-share`;
@@ -119,6 +118,8 @@ export async function untilReady(slot: Slot): Promise<void> {
 
 async function createVm(slot: Slot): Promise<void> {
   const { settings } = slot.network;
+  const recipe = vmRecipe(settings.debian ?? (slot.index === 3 ? 13 : 12), settings.docker);
+  await buildAll([recipe]);
   const volumes = volumesOf(slot);
   await createVolume(slot.lab, volumes.docker);
   await createVolume(slot.lab, volumes.data, settings.dataDiskMiB);
@@ -138,7 +139,7 @@ async function createVm(slot: Slot): Promise<void> {
       `${shareOf(slot.lab)}:${SHARE}`,
     ],
     ...["--env", `LAB_AUTHORIZED_KEY=${await labPublicKey()}`],
-    imageOf(VMS[debianOf(slot)][settings.docker ? "docker" : "noDocker"]),
+    imageOf(recipe),
   );
 }
 

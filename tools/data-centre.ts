@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { copyFileSync, chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { buildDaemonImage, Lab, publish, type LabOptions } from "../lab";
+import { debianImages } from "../lab/images/catalogue";
 import { pullSelectedMilvus, type PulledMilvus } from "../lab/selected-milvus";
 import { build } from "./build";
 import { bundle } from "./bundle";
@@ -35,7 +36,7 @@ export async function dataCentre(options: LabOptions): Promise<DataCentre> {
     terraformEnv(),
   ]);
   if (milvus) await publish(milvus.source, milvus.reference);
-  const inventory = writeInventory(lab, await publishDaemon(daemon), milvus);
+  const inventory = writeInventory(lab, await publishDaemon(daemon), options, milvus);
   const env = { ...terraform, MILVUS_ONPREM_INVENTORY: inventory };
   const envFile = join(dirname(inventory), "env");
   writeFileSync(
@@ -64,16 +65,22 @@ export function selectionOf(lab: string): string | undefined {
 }
 
 /** Writes the inventory for programs that deploy to this lab. */
-function writeInventory(lab: Lab, daemon: string, milvus?: PulledMilvus): string {
+function writeInventory(lab: Lab, daemon: string, { earlier }: LabOptions, milvus?: PulledMilvus): string {
   const file = inventoryOf(lab.name);
   const at = (image: string): string => `${lab.registry}/${image}`;
   const { user, privateKeyFile } = lab.vm(1);
+  const { etcd, nginx } = debianImages(lab.registry);
   const inventory = {
     ssh: { user, privateKeyFile },
     vms: lab.vms.map(({ address, hostKey }) => ({ address, ssh: { hostKey } })),
     registry: lab.registry,
     version: milvus?.version,
-    images: { daemon: at(daemon), nginx: at("nginx:1.22.1"), milvus: milvus && at(milvus.reference) },
+    images: {
+      daemon: at(daemon),
+      etcd: earlier ? undefined : etcd,
+      nginx,
+      milvus: milvus && at(milvus.reference),
+    },
   };
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, JSON.stringify(inventory, null, 2));

@@ -1,14 +1,9 @@
 /** `npm run demo` starts a lab with three VMs, and deploys an example to it with `cdktf deploy`. Standard error is the log. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { ensureRegistry } from "../lab/registry";
+import { stripVTControlCharacters } from "node:util";
 import { run as captured } from "../lab/run";
-import {
-  MILVUS_VARIABLE,
-  pullSelectedMilvus,
-  selectedMilvus,
-  type SelectedMilvus,
-} from "../lab/selected-milvus";
+import { MILVUS_VARIABLE, selectedMilvus, type SelectedMilvus } from "../lab/selected-milvus";
 import { familyOf } from "../lib/cluster/version";
 import { dataCentre, inventoryOf, selectionOf, type DataCentre } from "./data-centre";
 import { searchColours } from "./demo-search";
@@ -26,11 +21,9 @@ async function main(): Promise<void> {
     ? `Milvus ${selected.version} from the image ${selected.source}`
     : `Milvus v2.3.5 (${MILVUS_VARIABLE} selects another official image)`;
   console.log(`The demo runs ${milvus}.`);
-  await stage("images (some minutes, the first time)", async () => {
-    await pullSelectedMilvus();
-    await ensureRegistry(["2.3.5"]);
-  });
-  const centre = await stage("three VMs", () => dataCentre({ name: NAME }));
+  const centre = await stage("three VMs, and the daemon's image", () =>
+    dataCentre({ name: NAME, debian: 13 }),
+  );
   addVirtualIp(centre);
   const example =
     selected && familyOf(selected.version).defaultQueue === "woodpecker" ? "woodpecker" : "three-peers";
@@ -66,7 +59,7 @@ async function deploy(
     must(bin("cdktf"), ["deploy", "--auto-approve"], {
       cwd: join(ROOT, "examples", example),
       env,
-      toStderr: true,
+      onLine: showProgress,
     }),
   );
   const { endpoint, endpoints, rootPassword } = JSON.parse(
@@ -78,6 +71,14 @@ async function deploy(
     rootPassword: { value: string };
   };
   return { endpoints: endpoint ? [endpoint.value] : endpoints.value, password: rootPassword.value };
+}
+
+/** Logs a line of Terraform, and shows it if a resource begins or ends, and every half minute in between. */
+function showProgress(line: string): void {
+  console.error(line);
+  const event = /\(([^()]+)\): (Creating|Modifying|\w+ complete after \w+|Still .*(?:30|m0?0)s elapsed\])/;
+  const [, resource, text] = event.exec(stripVTControlCharacters(line)) ?? [];
+  if (text) console.log(`        ${resource}: ${text}`);
 }
 
 /** VMs of a lab begin at .11. */

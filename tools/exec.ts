@@ -1,13 +1,14 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 
 export const ROOT = join(__dirname, "..");
 
 export interface ExecOptions {
   cwd?: string;
   env?: NodeJS.ProcessEnv;
-  /** Sends its standard output to our standard error. */
-  toStderr?: boolean;
+  /** Gets each line of its standard output, which then isn't shown. */
+  onLine?: (line: string) => void;
 }
 
 /** Runs a program, shows its output, and returns its exit code. */
@@ -16,8 +17,9 @@ export function run(command: string, args: string[], options: ExecOptions = {}):
     const child = spawn(command, args, {
       cwd: options.cwd ?? ROOT,
       env: { ...process.env, ...options.env },
-      stdio: ["ignore", options.toStderr ? process.stderr : "inherit", "inherit"],
+      stdio: ["ignore", options.onLine ? "pipe" : "inherit", "inherit"],
     });
+    if (options.onLine) createInterface(child.stdout!).on("line", options.onLine);
     child.on("error", reject);
     child.on("exit", (code, signal) => resolve(code ?? (signal ? 1 : 0)));
   });

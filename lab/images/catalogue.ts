@@ -1,9 +1,11 @@
-import { BASE_IMAGES } from "../../lib/host/own-image";
+import { BASE_IMAGES } from "../../lib/host/dockerfile";
 import defaults from "../../lib/cluster/families/images.json";
 
-/** Versions of everything that the lab installs or builds, except for Debian packages, which follow from Debian's release. */
+/** Versions of what the lab installs or builds. */
 const versions = {
-  ETCD_VERSION: defaults.etcd.tag,
+  /** Debian 13's etcd and nginx. Their builds fail if the programs report other versions. */
+  ETCD_VERSION: "v3.5.16",
+  NGINX_VERSION: "1.26.3",
   /** Only compiled on a machine without micromamba. */
   MINIO_VERSION: "v0.0.0-20250907161309-07c3a429bfed",
   NODE_VERSION: "24.16.0",
@@ -18,10 +20,10 @@ export interface Recipe {
   /** Folder next to this file with a Dockerfile, and with a prepare.sh if something must be downloaded first. */
   readonly folder: string;
   readonly base?: Recipe;
-  /** Environment of prepare.sh. */
+  /** An image from which the Dockerfile copies programs. */
+  readonly programs?: Recipe;
+  /** Environment of prepare.sh, and arguments of the Dockerfile. */
   readonly env: Readonly<Record<string, string>>;
-  /** Compiles for minutes. Such recipes are built one after the other. */
-  readonly heavy?: boolean;
   /** Names in the lab's registry: those of the official image, without a registry. */
   readonly published?: readonly string[];
   /** The official image, which is used if it can be pulled. */
@@ -31,23 +33,28 @@ export interface Recipe {
 const pick = (...names: (keyof typeof versions)[]): Record<string, string> =>
   Object.fromEntries(names.map((name) => [name, versions[name]]));
 
-export const base: Recipe = { name: "base", folder: "base", env: { DEBIAN_SUITE: "bookworm" } };
-const base13: Recipe = { name: "base-13", folder: "base", env: { DEBIAN_SUITE: "trixie" } };
+export const base: Recipe = { name: "base", folder: "base", env: { DEBIAN_SUITE: "trixie" } };
+const base12: Recipe = { name: "base-12", folder: "base", env: { DEBIAN_SUITE: "bookworm" } };
+const programs: Recipe = { name: "programs", folder: "programs", base, env: {} };
 
-function vmsOn(debian: Recipe, name: string): Record<"noDocker" | "docker", Recipe> {
-  const noDocker = { name: `${name}-nodocker`, folder: "vm-nodocker", base: debian, env: {} };
-  return { noDocker, docker: { name, folder: "vm", base: noDocker, env: {} } };
+export type Debian = 12 | 13;
+
+export function vmRecipe(debian: Debian, hasDocker: boolean): Recipe {
+  const packages = `docker.io nftables${debian === 12 ? "" : " docker-cli"}`;
+  return {
+    name: `vm-${debian}${hasDocker ? "" : "-nodocker"}`,
+    folder: "vm",
+    base: debian === 12 ? base12 : base,
+    env: { DOCKER_PACKAGES: hasDocker ? packages : "" },
+  };
 }
 
-/** By Debian release. */
-export const VMS = { 12: vmsOn(base, "vm"), 13: vmsOn(base13, "vm-13") } as const;
-
-export const registry: Recipe = { name: "registry", folder: "registry", base, env: {} };
+export const registry: Recipe = { name: "registry", folder: "registry", base, programs, env: {} };
 
 const node: Recipe = {
   name: "node",
   folder: "node",
-  base: base13,
+  base,
   env: pick("NODE_VERSION"),
   official: BASE_IMAGES.NODE,
 };
@@ -57,6 +64,7 @@ export const dockerCli: Recipe = {
   name: "docker-cli",
   folder: "docker-cli",
   base,
+  programs,
   env: {},
   official: BASE_IMAGES.DOCKER,
 };
@@ -79,7 +87,7 @@ const milvus = (version: string): Recipe => ({
 const milvusStandInPackages: Recipe = {
   name: "milvus-standin-packages",
   folder: "milvus-standin-packages",
-  base,
+  base: base12,
   env: pick("GRPC_TOOLS_VERSION"),
 };
 
@@ -92,24 +100,24 @@ const milvusStandIn = (version: string): Recipe => ({
   published: [`milvusdb/milvus:v${version}`],
 });
 
-const etcdOf = (name: string, version: string): Recipe => ({
+const etcdOf = (name: string, version: string, source: "debian" | "go"): Recipe => ({
   name,
   folder: "etcd",
-  env: { ETCD_VERSION: version },
-  heavy: true,
+  programs,
+  env: { ETCD_VERSION: version, SOURCE: source },
   published: [`coreos/etcd:${version}`],
   official: `quay.io/coreos/etcd:${version}`,
 });
 
-const etcd = etcdOf("etcd", versions.ETCD_VERSION);
+const etcd = etcdOf("etcd", versions.ETCD_VERSION, "debian");
 
 /** Upstream MinIO under the given program name: a release from conda-forge, or a build from source that reports `release`. */
 const minioAs = (program: "minio" | "silo", release: string, conda: string): Recipe => ({
   name: program,
   folder: "minio",
   base,
+  programs,
   env: { PROGRAM: program, RELEASE: release, CONDA_VERSION: conda, ...pick("MINIO_VERSION") },
-  heavy: true,
 });
 
 /** A STAND-IN: no package registry has Silo, so this is upstream MinIO under the names of Silo's image and program. */
@@ -119,9 +127,10 @@ const silo: Recipe = {
   official: `pgsty/silo:${defaults.minio.tag}`,
 };
 
-/** Images of clusters of release 0.1.0, for tests that upgrade them. MinIO's own image can't be pulled any more, so an older release than Silo's stand-in has its name. */
+/** Images of release 0.1.0, and the default etcd, to which tests upgrade them. MinIO's own image can't be pulled any more, so an older release than Silo's stand-in has its name. */
 const EARLIER: readonly Recipe[] = [
-  etcdOf("etcd-earlier", "v3.5.21"),
+  etcdOf("etcd-earlier", "v3.5.21", "go"),
+  etcdOf("etcd-default", defaults.etcd.tag, "go"),
   {
     ...minioAs("minio", "RELEASE.2025-09-07T16-13-09Z", "2024.12.18.13.15.44"),
     published: ["minio/minio:RELEASE.2025-09-07T16-13-09Z"],
@@ -132,10 +141,17 @@ const nginx: Recipe = {
   name: "nginx",
   folder: "nginx",
   base,
-  env: {},
-  published: ["library/nginx:1.22.1", "nginx:1.22.1"],
-  official: "nginx:1.22.1",
+  programs,
+  env: pick("NGINX_VERSION"),
+  published: [`nginx:${versions.NGINX_VERSION}`, `library/nginx:${versions.NGINX_VERSION}`],
+  official: `nginx:${versions.NGINX_VERSION}`,
 };
+
+/** A cluster in the lab has to name these images, because Debian's versions aren't the defaults. */
+export const debianImages = (registry: string): Record<"etcd" | "nginx", string> => ({
+  etcd: `${registry}/${etcd.published![0]}`,
+  nginx: `${registry}/${nginx.published![0]}`,
+});
 
 const pulsar: Recipe = {
   name: "pulsar",

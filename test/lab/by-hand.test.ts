@@ -26,7 +26,7 @@ jest.setTimeout(9 * 60_000);
 
 let lab: Lab;
 let image: string;
-let images: { daemon: string; nginx: string };
+let images: { daemon: string; etcd: string; nginx: string };
 let joinLine: string;
 let joinToken: string;
 /** The cluster's own token. */
@@ -81,7 +81,7 @@ const started = (n: number): Promise<string> =>
   onPeer(lab, n, "docker ps -q | xargs docker inspect -f '{{.Name}} {{.Id}} {{.State.StartedAt}}' | sort");
 const init = (more = ""): string =>
   `milvus-onprem init --milvus-version=v2.3.5 --ha-cluster-size=3 --cluster-name=vectors --registry=${lab.registry} ` +
-  `--image nginx=${images.nginx} ${more}`;
+  `--image etcd=${images.etcd} --image nginx=${images.nginx} ${more}`;
 
 describe("before there is a cluster", () => {
   test("one line installs the command on a VM", async () => {

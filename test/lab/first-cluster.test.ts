@@ -27,7 +27,7 @@ let PATH: string;
 
 function imagesOf({ lab: { registry }, inventory }: DataCentre): string {
   const { images } = JSON.parse(readFileSync(inventory, "utf8")) as { images: Record<string, string> };
-  return `registry: "${registry}", images: { nginx: "${images.nginx}" }`;
+  return `registry: "${registry}", images: { etcd: "${images.etcd}", nginx: "${images.nginx}" }`;
 }
 
 /** For the tests of one `describe`: fresh VMs, an empty folder, and a page with their addresses. */
@@ -48,7 +48,7 @@ function reading(file: string, node: number, npm: number, changes: Record<string
       'user: "ops"': `user: "${user}"`,
       "~/.ssh/id_ed25519": privateKeyFile,
       "<git URL of this repository>": `git+file://${ROOT}`,
-      // The lab has no internet. Its own registry has the images, with another version of nginx.
+      // The lab has no internet. Its own registry has the images, with other versions of etcd and nginx.
       "version: MilvusVersion.V2_6,": `version: MilvusVersion.V2_6, ${imagesOf(centre)},`,
     });
     folder = mkdtempSync(join(tmpdir(), "milvus-onprem-"));

@@ -4,9 +4,10 @@
  */
 import { readFileSync } from "node:fs";
 import { Lab, type Vm } from "../../lab";
+import { debianImages } from "../../lab/images/catalogue";
 import { run } from "../../lab/run";
 import { openTofu } from "../../lab/tofu";
-import { BASE_IMAGES } from "../../lib/host/own-image";
+import { BASE_IMAGES } from "../../lib/host/dockerfile";
 import { DAEMON_IMAGE } from "../../lib/cluster/defaults";
 import type { Images } from "../../lib/cluster/spec";
 import { dataCentre, type DataCentre } from "../../tools/data-centre";
@@ -52,7 +53,7 @@ async function mustBeBare(n: number): Promise<void> {
   expect(await onPeer(centre.lab, n, "docker image ls -q | wc -l")).toBe("0");
   const { code } = await centre.lab.exec(
     centre.lab.vm(n),
-    `timeout 5 docker pull -q ${centre.lab.registry}/nginx:1.22.1`,
+    `timeout 5 docker pull -q ${debianImages(centre.lab.registry).nginx}`,
   );
   expect(code).not.toBe(0);
 }

@@ -1,19 +1,29 @@
-# A slim Debian root file system that every image but the static ones starts from, so that a VM pulls it once.
+# A slim Debian root file system that every image but etcd's starts from, so that a VM pulls it once.
 set -euo pipefail
 
 root=$(mktemp -d)
-trap 'rm -rf "$root"' EXIT
+trap 'rm -rf --one-file-system "$root"' EXIT
 
-# The host's own mirror, if the host is Debian; else debootstrap's default.
-mirror=$(apt-get indextargets --format '$(CODENAME) $(COMPONENT) $(REPO_URI)' 2>/dev/null |
-  awk -v suite="$DEBIAN_SUITE" '$1 == suite && $2 == "main" { print $3; exit }')
-debootstrap --variant=minbase --include=ca-certificates,curl,tini "$DEBIAN_SUITE" "$root" ${mirror:+"$mirror"} >debootstrap.log
+# The host's own mirror, if the host is Debian.
+mirror=$(apt-get indextargets --format '$(LABEL)|$(COMPONENT)|$(REPO_URI)' 2>/dev/null |
+  awk -F'|' '!found && $1 == "Debian" && $2 == "main" && $3 ~ /^http/ { found = 1; print $3 }')
+wanted=(--variant=minbase --include=ca-certificates,curl,tini "$DEBIAN_SUITE" "$root")
+
+# mmdebstrap is several times as fast, but needs a recent Debian keyring, which Ubuntu may lack.
+if ! mmdebstrap --quiet --dpkgopt=force-unsafe-io "${wanted[@]}" "${mirror:-http://deb.debian.org/debian}"; then
+  rm -rf --one-file-system "$root"
+  debootstrap "${wanted[@]}" ${mirror:+"$mirror"} >/dev/null
+fi
+chmod 0755 "$root"
+echo "deb ${mirror:-http://deb.debian.org/debian} $DEBIAN_SUITE main" >"$root/etc/apt/sources.list"
+echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/no-fsync"
 
 # What apt needs to know about this network (proxies, clocks) holds inside the images too.
 { apt-config dump | grep -E '^Acquire::(http|https|Check)' || true; } >"$root/etc/apt/apt.conf.d/90host"
 
 # As in the official images of Debian, apt keeps nothing of what it fetched: that would be 77 MB in each layer with packages.
 cat >"$root/etc/apt/apt.conf.d/docker-clean" <<'END'
+Acquire::Languages "none";
 Dir::Cache::pkgcache "";
 Dir::Cache::srcpkgcache "";
 DPkg::Post-Invoke { "rm -f /var/cache/apt/archives/*.deb"; };

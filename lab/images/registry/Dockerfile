@@ -1,7 +1,7 @@
 ARG BASE
+ARG PROGRAMS
+FROM ${PROGRAMS} AS programs
 FROM ${BASE}
-RUN apt-get update -qq && \
-    DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends docker-registry && \
-    rm -rf /var/lib/apt/lists/*
+COPY --from=programs /unpacked/usr/bin/docker-registry /usr/bin/
 COPY config.yml /config.yml
 ENTRYPOINT ["docker-registry", "serve", "/config.yml"]

@@ -2,7 +2,8 @@ import { copyFileSync, existsSync, readFileSync, statSync, writeFileSync } from 
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { ensureImage, missingParts, updateOwnImage } from "../../../lib/host";
-import { buildOwnImage, DOCKERFILE, isOwnImage } from "../../../lib/host/own-image";
+import { DOCKERFILE } from "../../../lib/host/dockerfile";
+import { buildOwnImage, isOwnImage } from "../../../lib/host/own-image";
 import type { ownProgram } from "../../../lib/host/own-program";
 import { DAEMON_IMAGE } from "../../../lib/cluster/defaults";
 import { fakeDocker, type FakeDocker } from "./fake-docker";
