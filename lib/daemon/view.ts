@@ -220,6 +220,7 @@ export class View implements ClusterActions {
       ask: (peer) => peerClient(peer, state.spec!.ports.daemon, tls, ASK_MS).status({ localOnly: true }),
       leader: async () => runtime?.leader(),
       capacity: () => runtime?.drives.capacity,
+      recentlyOffline: () => runtime?.drives.recentlyOffline ?? [],
       lostDrives: () => runtime?.drives.lost ?? [],
     };
     return clusterStatus(view, localOnly);

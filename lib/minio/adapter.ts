@@ -54,7 +54,7 @@ export class MinioAdapter {
 
   /** `others`: while secrets are being replaced, MinIO may know these instead. */
   constructor(
-    private readonly http: Http,
+    http: Http,
     private readonly spec: MinioSpec,
     secrets: Secrets,
     others: readonly Secrets[] = [],
@@ -81,7 +81,7 @@ export class MinioAdapter {
 
   /** See healAll. */
   heal(via: string, signal: AbortSignal, onPoll?: () => void): Promise<string | undefined> {
-    return healAll({ http: this.http, root: this.root, via, signal, onPoll });
+    return healAll({ root: this.root, via, signal, onPoll });
   }
 
   /** See releaseLogLocks in locks.ts. */

@@ -1,7 +1,6 @@
 /** One heal of all objects, through MinIO's admin API. Source: minio/minio RELEASE.2025-09-07 cmd/admin-heal-ops.go, HealHandler. */
 import { z } from "zod";
 import { slice } from "../cluster/go-json";
-import type { Http } from "../util/http";
 import { until } from "../util/wait";
 import { ADMIN, type MinioClient, NEVER, parseResponse, problemIn, refusal } from "./client";
 
@@ -14,7 +13,6 @@ const OPTIONS = { recursive: true, dryRun: false, remove: false, recreate: false
 const SUPERSEDED = ["XMinioHealInvalidClientToken", "XMinioHealNoSuchProcess"];
 
 interface Heal {
-  readonly http: Http;
   readonly root: MinioClient;
   /** The peer whose node runs the heal. */
   readonly via: string;
@@ -42,16 +40,16 @@ const healStatus = z.object({
 /** The error of an object that was deleted during the scan. */
 const DELETED = /^(object|version|file|file version) not found/i;
 
-/** HTTP clients (a daemon has one) with a heal in progress. Two heals would cancel each other at every retry. */
-const healing = new WeakSet<Http>();
+/** Nodes on which this process runs a heal. Two heals would cancel each other at every retry. */
+const healing = new Set<string>();
 
 /**
  * Heals every object. Only returns if the heal that it started has run to its end; otherwise it throws, and the caller retries. Returns a
  * description of the objects that are still incomplete, if there are any.
  */
 export async function healAll(heal: Heal): Promise<string | undefined> {
-  if (healing.has(heal.http)) throw new Error("this daemon is already healing MinIO");
-  healing.add(heal.http);
+  if (healing.has(heal.via)) throw new Error("this daemon is already healing MinIO");
+  healing.add(heal.via);
   try {
     let [count, example] = [0, ""];
     await follow(heal, await start(heal), (result) => {
@@ -61,7 +59,7 @@ export async function healAll(heal: Heal): Promise<string | undefined> {
     });
     return count === 0 ? undefined : `${count} object(s) could not be healed, such as ${example}`;
   } finally {
-    healing.delete(heal.http);
+    healing.delete(heal.via);
   }
 }
 

@@ -40,6 +40,9 @@ export class Healer {
   private readonly uptimes = new Map<string, number>();
   /** Peers that need healing, and when they were last seen with drives offline. */
   private readonly offlineAt = new Map<string, number>();
+  /** The same, but only what this peer has seen itself, and only after MinIO's first start. */
+  private readonly outageAt = new Map<string, number>();
+  private hasStarted = false;
 
   private readonly now: () => number;
 
@@ -61,6 +64,11 @@ export class Healer {
     return this.seen;
   }
 
+  /** Peers that no leader can have healed yet. */
+  get recentlyOffline(): string[] {
+    return [...this.outageAt].flatMap(([peer, at]) => (this.now() - at > REDISCOVERY_S * 1000 ? [] : [peer]));
+  }
+
   /** Looks once, and returns a sentence about it. Every peer does, because the leader may be the one that is away. */
   async tick(signal: AbortSignal): Promise<string> {
     const before = new Map(this.uptimes);
@@ -69,7 +77,11 @@ export class Healer {
     // A node may have been offline between two looks: then its uptime is shorter.
     const restarted = nodes.filter((n) => n.uptime < (before.get(n.peer) ?? 0)).map((n) => n.peer);
     const now = this.now();
-    for (const peer of [...offline, ...restarted]) this.offlineAt.set(peer, now);
+    this.hasStarted ||= offline.length === 0 || this.options.unhealed() !== undefined;
+    for (const peer of [...offline, ...restarted]) {
+      this.offlineAt.set(peer, now);
+      if (this.hasStarted && nodes.length > 1) this.outageAt.set(peer, now);
+    }
     for (const peer of this.options.unhealed() ?? [])
       if (!this.offlineAt.has(peer)) this.offlineAt.set(peer, now);
     await this.share();
@@ -90,10 +102,11 @@ export class Healer {
     return `healed MinIO after ${back.join(", ")} returned${rest}`;
   }
 
-  /** While MinIO first starts, its nodes are offline without missing any write. */
+  /** While MinIO first starts, its nodes are offline without missing any write. So is a single node. */
   private async share(): Promise<void> {
-    const [peers, shared] = [[...this.offlineAt.keys()].sort(), this.options.unhealed()];
-    const isNews = shared ? shared.join() !== peers.join() : peers.length === 0;
+    const peers = this.seen.length > 1 ? [...this.offlineAt.keys()].sort() : [];
+    const shared = this.options.unhealed();
+    const isNews = shared ? shared.join() !== peers.join() : peers.length === 0 || this.outageAt.size > 0;
     if (isNews && this.options.isLeader()) await this.options.setUnhealed(peers);
   }
 

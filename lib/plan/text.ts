@@ -91,3 +91,7 @@ export function bytesText(bytes: number): string {
   const value = bytes / 1024 ** power;
   return `${power === 0 ? value : value.toFixed(1)} ${units[power]}`;
 }
+
+export function unhealedText(peers: readonly string[]): string {
+  return `MinIO hasn't healed ${fewOf(peers)} yet`;
+}

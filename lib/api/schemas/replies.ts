@@ -267,7 +267,9 @@ export const statusReply = z
       ),
     health: z
       .enum(["ok", "degraded", "down", "stopped", "unformed"])
-      .describe("`degraded`: something is down, but clients can read and write; `down`: they can't"),
+      .describe(
+        "`ok`: safe to disrupt; `degraded`: something is down or unhealed, but clients can read and write; `down`: they can't",
+      ),
     peers: z.array(peer),
   })
   .meta({ id: "Status" });

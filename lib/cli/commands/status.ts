@@ -10,7 +10,7 @@ import type {
 import { parseVirtualIp } from "../../cluster/virtual-ip";
 import { type Disk, diskText } from "../../plan/disk";
 import { driveText } from "../../plan/resilience";
-import { linkText, pauseText } from "../../plan/text";
+import { linkText, pauseText, unhealedText } from "../../plan/text";
 import { clusterCommand } from "../cluster-command";
 import { EXIT } from "../exit";
 import { duration } from "../format";
@@ -116,11 +116,13 @@ function virtualIpText({ address, peer, reachable, error }: VirtualIpStatus): st
 function supervisorFacts({
   brokenLinks = [],
   outOfService: out,
+  unhealed,
   paused,
 }: StatusReply): (readonly [string, string])[] {
   return [
     ...brokenLinks.map((link, i) => [i === 0 ? "network" : "", linkText(link)] as const),
     ...(out ? [["out of service", `${out.peer}, until its links recover (${out.reason})`] as const] : []),
+    ...(unhealed ? [["storage", `${unhealedText(unhealed)}: keep all other peers running`] as const] : []),
     ...(paused ? [["paused", pauseText(paused)] as const] : []),
   ];
 }

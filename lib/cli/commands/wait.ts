@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
 import { DaemonError, DaemonUnreachableError } from "../../api/client";
 import type { Job, StatusReply } from "../../api/wire";
-import { unhealthyComponents } from "../../daemon/status/health";
+import { blockersOf, isSafeToDisrupt } from "../../daemon/status/disruption";
 import { seconds } from "../arguments";
 import type { Cluster } from "../cluster";
 import { clusterCommand } from "../cluster-command";
@@ -33,33 +33,33 @@ interface Waited {
   readonly job?: Job;
 }
 
-interface Look {
+interface Polled {
   readonly missing?: string;
   readonly job?: Job;
 }
 
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /** Polls the cluster and shows on standard error what is missing. Also waits for peers that don't answer. */
 async function waitFor(cluster: Cluster, o: WaitRequest): Promise<Waited> {
   const begin = performance.now();
   const spent = (): number => performance.now() - begin;
-  const told = new Told(spent);
+  const progress = new Progress(spent);
   try {
     for (;;) {
-      const { missing, job } = await look(cluster, o);
+      const { missing, job } = await poll(cluster, o);
       const result = { for: o.goal, seconds: Math.round(spent() / 100) / 10, job };
       if (missing === undefined) return { ...result, reached: true };
       if (spent() >= o.timeoutSeconds * 1_000) return { ...result, reached: false, missing };
-      told.tell(missing);
-      await sleep(Math.min(LOOK_MS, Math.max(0, o.timeoutSeconds * 1_000 - spent())));
+      progress.show(missing);
+      await sleep(Math.min(POLL_MS, Math.max(0, o.timeoutSeconds * 1_000 - spent())));
     }
   } finally {
-    told.end();
+    progress.end();
   }
 }
 
-async function look(cluster: Cluster, { goal, jobId = "" }: WaitRequest): Promise<Look> {
+async function poll(cluster: Cluster, { goal, jobId = "" }: WaitRequest): Promise<Polled> {
   try {
     if (goal === "job") return ofJob(await cluster.ask((client) => client.jobs.get(jobId)));
     const status = await cluster.ask((client) => client.status());
@@ -70,23 +70,26 @@ async function look(cluster: Cluster, { goal, jobId = "" }: WaitRequest): Promis
   }
 }
 
-function ofJob(job: Job): Look {
+function ofJob(job: Job): Polled {
   const { state, progress, detail } = job;
   if (state !== "queued" && state !== "running") return { job };
   return { job, missing: `the job to end: it is ${state}, ${progress} %${detail ? `: ${detail}` : ""}` };
 }
 
 const MISSING: Readonly<Record<Exclude<Goal, "job">, (status: StatusReply) => string | undefined>> = {
-  healthy: (status) => (status.health === "ok" ? undefined : `health: ${status.health}${sick(status)}`),
+  healthy: (status) => (isSafeToDisrupt(status) ? undefined : `health: ${status.health}${reasons(status)}`),
   formed: ({ cluster, waitingFor }) => (cluster ? undefined : (waitingFor ?? "the cluster to be formed")),
   leader: ({ leader }) => (leader ? undefined : "a leader"),
 };
 
-function sick(status: StatusReply): string {
+function reasons(status: StatusReply): string {
   const { waitingFor } = status;
   if (waitingFor !== undefined) return `: ${waitingFor}`;
   const service = isServed(status) ? undefined : serviceText(status);
-  const found = [...(service === undefined ? [] : [service]), ...unhealthyComponents(status)];
+  const blockers = blockersOf(status);
+  const causes = blockers.filter(({ kind }) => kind !== "service");
+  const shown = service === undefined && causes.length === 0 ? blockers : causes;
+  const found = [...(service === undefined ? [] : [service]), ...shown.map(({ text }) => text)];
   return found.length === 0 ? "" : `: ${found.join(", ")}`;
 }
 
@@ -102,13 +105,13 @@ function isTransient(error: unknown): boolean {
 }
 
 /** Updates one line on a terminal; elsewhere prints a line for each change. */
-class Told {
+class Progress {
   private readonly line = new ProgressLine();
   private last: string | undefined;
 
   constructor(private readonly spent: () => number) {}
 
-  tell(missing: string): void {
+  show(missing: string): void {
     this.line.show(`waiting for ${missing} (${duration(this.spent())})`);
     if (!this.line.shown && missing !== this.last) note(`waiting for ${missing}`);
     this.last = missing;
@@ -130,7 +133,9 @@ export function addWait(program: Command): void {
   const goals = new Option("--for <what>", "what to wait for").choices(GOALS).default("healthy");
   const command = program
     .command("wait")
-    .description("wait until the cluster is healthy or formed, has a leader, or a job has ended")
+    .description(
+      "wait until the cluster is healthy (safe to disrupt) or formed, has a leader, or a job has ended",
+    )
     .argument("[job]", "id of the job, with --for job")
     .addOption(goals)
     .option("--timeout <time>", "timeout, e.g. 90s, 10m or 1h", seconds, DEFAULT_SECONDS);

@@ -1,7 +1,7 @@
 /** The status in words. */
 import type { OpenAlert, PeerStatus, StatusReply } from "../../api/wire";
 import { diskText } from "../../plan/disk";
-import { fewOf, linkText, pauseText } from "../../plan/text";
+import { fewOf, linkText, pauseText, unhealedText } from "../../plan/text";
 
 export function verdictOf({ health, service, virtualIp }: StatusReply): string {
   if (health === "stopped") return "The cluster is stopped";
@@ -22,6 +22,7 @@ export function causesOf(status: StatusReply, pulsarHost: string | undefined): s
   if (health === "stopped") return ["An operator has stopped it. To start it, run milvus-onprem start"];
   const names = (has: (peer: PeerStatus) => unknown): string[] => peers.filter(has).map(({ name }) => name);
   const lost = names((peer) => !peer.reachable);
+  const returned = names((peer) => peer.reachable && status.unhealed?.includes(peer.name));
   const failing = names(({ service }) => service && !(service.reads.ok && service.writes.ok));
   const each = (texts: (peer: PeerStatus) => (string | undefined)[]): string[] =>
     peers.flatMap((peer) => texts(peer).flatMap((text) => (text ? [`${peer.name}: ${text}`] : [])));
@@ -37,6 +38,7 @@ export function causesOf(status: StatusReply, pulsarHost: string | undefined): s
       "There is no leader: etcd has no quorum, or an election is in progress",
     ...componentCauses(peers),
     ...each(({ drives = [] }) => drives.map(({ path, state }) => `drive ${path} is ${state}`)),
+    returned.length > 0 && unhealedText(returned),
     ...each((peer) => [
       peer.reachable ? peer.error : undefined,
       peer.pressure && `under ${peer.pressure.join(" and ")} pressure`,

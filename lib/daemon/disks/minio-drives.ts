@@ -88,6 +88,10 @@ export class MinioDrives {
     return this.nodes.flatMap(({ lost }) => lost);
   }
 
+  get recentlyOffline(): readonly string[] {
+    return this.healer?.recentlyOffline ?? [];
+  }
+
   /** Of all drives together. */
   get capacity(): StorageCapacity | undefined {
     return this.nodes.length > 0 ? totalCapacity(this.nodes) : undefined;

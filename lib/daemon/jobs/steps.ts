@@ -1,6 +1,10 @@
+import type { StatusReply } from "../../api/wire";
+import { hostPort } from "../../cluster/host";
 import { messageOf, until, type WaitOptions } from "../../util/wait";
 import { NotLeader } from "../store/records";
 import type { JobContext } from "./type";
+
+const STATUS_TIMEOUT_MS = 10_000;
 
 interface Attempt<T> {
   readonly result?: T;
@@ -41,4 +45,15 @@ export async function leaveToNextLeader(
   ctx.log(`${name} is the leader: another peer continues`);
   await ctx.handOver();
   throw new NotLeader(`${name} has handed over to the next leader`);
+}
+
+/** What `milvus-onprem status` shows on this peer. */
+export async function clusterStatus({
+  adapters,
+  identity,
+}: Pick<JobContext, "adapters" | "identity">): Promise<StatusReply> {
+  const url = `https://${hostPort(identity.address, identity.daemonPort)}/status`;
+  const { status, body } = await adapters.http.get(url, STATUS_TIMEOUT_MS);
+  if (status !== 200) throw new Error(`${identity.name}: GET /status returned ${status}`);
+  return JSON.parse(body) as StatusReply;
 }

@@ -29,7 +29,8 @@ export interface RescueServiceOptions {
   readonly redactor: Redactor;
   /** Undefined while this peer is in no cluster. */
   readonly cluster: () =>
-    { taskContext(signal: AbortSignal): TaskContext; records?: Pick<Records, "cached"> } | undefined;
+    | { taskContext(signal: AbortSignal): TaskContext; records?: Pick<Records, "cached"> }
+    | undefined;
 }
 
 /** Does the work that was requested. It continues even if the client disconnects. */

@@ -1,7 +1,7 @@
 import { DaemonUnreachableError } from "../../api/client";
 import type { PeerStatus, StatusReply, StorageCapacity } from "../../api/wire";
 import { etcdPeers } from "../../cluster/etcd";
-import { hostPort } from "../../cluster/host";
+import { hostPort, namesOf } from "../../cluster/host";
 import type { PeerIdentity } from "../../cluster/identity";
 import type { ClusterSpec, PeerAddress } from "../../cluster/spec";
 import { type Losses, type LostDrive, resilience, withUnhealed } from "../../plan/resilience";
@@ -26,6 +26,8 @@ export interface ClusterView {
   readonly capacity?: () => StorageCapacity | undefined;
   /** Drives of all peers that it can't count on. */
   readonly lostDrives?: () => readonly LostDrive[];
+  /** Peers whose MinIO outage this peer has just seen. The leader records it some seconds later. */
+  readonly recentlyOffline?: () => readonly string[];
   /** Undefined before this peer is a member. */
   readonly snapshot?: ClusterSnapshot;
   /** Whether the cluster was stopped on purpose, and has finished stopping. */
@@ -45,14 +47,17 @@ export async function clusterStatus(view: ClusterView, localOnly: boolean): Prom
     view.local(),
     ...others.map((peer) => askPeer(view, peer)),
   ]);
-  const peers = inOrder(spec?.peers ?? [], [self, ...answers]);
+  const peers = inOrder(spec?.peers ?? [], [self, ...answers.map(({ status }) => status)]);
   const service = clusterService(peers);
   const address = spec?.virtualIp;
   const known = view.snapshot && supervision(view.snapshot);
   // Until its next tick, the supervisor may not know of a new address, and so hasn't checked it.
   const isCurrent = known?.virtualIp?.address === address;
-  const supervised = isCurrent ? known : { ...known, virtualIp: address ? { address } : undefined };
-  const drives = spec ? withUnhealed(spec, view.lostDrives?.() ?? [], known?.unhealed) : [];
+  const virtualIp = isCurrent ? known?.virtualIp : address ? { address } : undefined;
+  const reported = [known?.unhealed, view.recentlyOffline?.(), ...answers.map((a) => a.unhealed)].flat();
+  const unhealed = namesOf(spec?.peers ?? []).filter((name) => reported.includes(name));
+  const supervised = { ...known, virtualIp, unhealed: unhealed.length > 0 ? unhealed : undefined };
+  const drives = spec ? withUnhealed(spec, view.lostDrives?.() ?? [], unhealed) : [];
   const lost = spec && !view.stopped ? lossesOf(spec, peers, drives) : undefined;
   return {
     cluster: spec && {
@@ -107,28 +112,19 @@ function toleranceOf(spec: ClusterSpec, lost: Losses | undefined): StatusReply["
   return { etcd, reads, writes };
 }
 
-async function askPeer(view: ClusterView, peer: PeerAddress): Promise<PeerStatus> {
+async function askPeer(
+  view: ClusterView,
+  peer: PeerAddress,
+): Promise<{ status: PeerStatus; unhealed?: string[] }> {
   const { name, address } = peer;
   try {
-    const reply = await within(ASK_MS, `daemon of ${name}`, view.ask(peer));
-    const status = reply.peers.find((p) => p.name === name);
-    return (
-      status ?? {
-        name,
-        address,
-        reachable: false,
-        components: [],
-        error: `another peer responds at ${address}`,
-      }
-    );
-  } catch (error) {
-    return {
-      name,
-      address,
-      reachable: false,
-      components: [],
-      error: error instanceof DaemonUnreachableError ? error.reason : messageOf(error),
-    };
+    const { peers, unhealed } = await within(ASK_MS, `daemon of ${name}`, view.ask(peer));
+    const status = peers.find((p) => p.name === name);
+    if (!status) throw new Error(`another peer responds at ${address}`);
+    return { status, unhealed };
+  } catch (cause) {
+    const error = cause instanceof DaemonUnreachableError ? cause.reason : messageOf(cause);
+    return { status: { name, address, reachable: false, components: [], error } };
   }
 }
 

@@ -1,6 +1,7 @@
 import type { PeerStatus, ServiceStatus, StatusReply } from "../../api/wire";
 import { etcdQuorum } from "../../cluster/etcd";
 import type { ClusterSpec } from "../../cluster/spec";
+import { blockersOf } from "./disruption";
 
 export type Supervised = Pick<
   StatusReply,
@@ -15,7 +16,7 @@ export interface Circumstances {
   readonly supervised?: Supervised;
 }
 
-/** `down` if clients can't read or can't write; `degraded` if they can, but something doesn't match the spec, or if it isn't known. */
+/** `down` if clients can't read or can't write; `degraded` if they can, but it isn't safe to disrupt the cluster. */
 export function clusterHealth(
   spec: ClusterSpec | undefined,
   peers: readonly PeerStatus[],
@@ -24,19 +25,8 @@ export function clusterHealth(
   if (!spec || !peers.some((p) => p.state === "member")) return "unformed";
   if (stopped) return "stopped";
   const serves = service ? service.reads.ok && service.writes.ok : shouldServe(spec, peers);
-  const { virtualIp, brokenLinks, outOfService } = supervised;
-  if (!serves || virtualIp?.reachable === false) return "down";
-  const isProven = service !== undefined && (virtualIp === undefined || virtualIp.reachable);
-  return isProven && !brokenLinks && !outOfService && peers.every(isHealthy) ? "ok" : "degraded";
-}
-
-/** For example "peer-2 is unreachable", "proxy on peer-1 is stopped". */
-export function unhealthyComponents({ peers }: StatusReply): string[] {
-  return peers.flatMap(({ name, reachable, components }) =>
-    reachable
-      ? components.filter((c) => c.health !== "healthy").map((c) => `${c.name} on ${name} is ${c.health}`)
-      : [`${name} is unreachable`],
-  );
+  if (!serves || supervised.virtualIp?.reachable === false) return "down";
+  return blockersOf({ peers, service, ...supervised }).length === 0 ? "ok" : "degraded";
 }
 
 /** Judges by the containers alone: Milvus needs a quorum of etcd, and a proxy. */
@@ -47,26 +37,4 @@ function shouldServe(spec: ClusterSpec, peers: readonly PeerStatus[]): boolean {
 
 function healthy(peers: readonly PeerStatus[], component: string): number {
   return peers.filter((p) => p.components.some((c) => c.name === component && c.health === "healthy")).length;
-}
-
-function isHealthy(peer: PeerStatus): boolean {
-  return (
-    peer.reachable &&
-    peer.state === "member" &&
-    peer.error === undefined &&
-    peer.firewallError === undefined &&
-    peer.probeError === undefined &&
-    peer.components.length > 0 &&
-    peer.components.every((c) => c.health === "healthy" && !lacksDrives(c.detail)) &&
-    !peer.disks?.some(({ state }) => state === "full") &&
-    !peer.drives?.length &&
-    peer.service?.reads.ok !== false &&
-    peer.service?.writes.ok !== false
-  );
-}
-
-/** "3/4 drives" */
-function lacksDrives(detail: string | undefined): boolean {
-  const drives = /^(\d+)\/(\d+) drives$/.exec(detail ?? "");
-  return drives !== null && drives[1] !== drives[2];
 }

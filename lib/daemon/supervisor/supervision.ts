@@ -41,7 +41,15 @@ interface Peer {
 }
 
 type FromCluster =
-  "keys" | "store" | "records" | "spec" | "leads" | "heartbeats" | "drives" | "submit" | "catchUp";
+  | "keys"
+  | "store"
+  | "records"
+  | "spec"
+  | "leads"
+  | "heartbeats"
+  | "drives"
+  | "submit"
+  | "catchUp";
 type Cluster = Pick<SupervisorOptions, FromCluster | "schedules" | "holds" | "events" | "alerts">;
 
 /** Connects the supervisor to the real host. The simulation in test/unit/supervisor connects it to a fake one. */

@@ -210,6 +210,12 @@ describe("exit codes", () => {
     });
   });
 
+  test("1 if MinIO is unhealed, although a daemon of 0.3.0 reports ok", async () => {
+    cluster.status = { ...cluster.status, health: "ok", unhealed: ["peer-1"] };
+    const { code, stdout } = await terminal.run("wait", "--timeout", "1s");
+    expect([code, stdout]).toEqual([1, expect.stringContaining("MinIO hasn't healed peer-1 yet")]);
+  });
+
   test("a wait that times out says what clients can't do", async () => {
     const [peer] = cluster.status.peers;
     const service = { reads: { ok: true }, writes: { ok: false, since: "2026-03-01T12:03:10.000Z" } };

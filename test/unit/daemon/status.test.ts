@@ -158,6 +158,7 @@ describe("health of the cluster", () => {
       { supervised: { brokenLinks: [{ from: "a", to: "b", lossPercent: 30 }] } },
       "degraded",
     ],
+    ["MinIO hasn't healed a peer", { supervised: { unhealed: ["peer-3"] } }, "degraded"],
     ["a peer is out of service", { supervised: { outOfService: { peer: "a", reason: "" } } }, "degraded"],
   ])("all components are healthy, but %s", (_, circumstances, health) => {
     const peers = [peer("peer-1"), peer("peer-2"), peer("peer-3")];
@@ -355,6 +356,14 @@ describe("the status of the cluster", () => {
     expect([tolerance, unhealed]).toEqual([{ etcd: 1, reads: 0, writes: 0 }, ["peer-1"]]);
     expect(resilience.join()).toContain("is unhealed on peer-1");
     expect((await statusWith(["removed"])).tolerance).toEqual({ etcd: 1, reads: 1, writes: 1 });
+  });
+
+  test("is degraded as soon as any peer has seen a MinIO outage, before the leader has recorded it", async () => {
+    const reply = (name: string): StatusReply => answer(name, { service: SERVING });
+    const seenHere = { ...view(async ({ name }) => reply(name)), recentlyOffline: () => ["peer-1"] };
+    const seenElsewhere = view(async ({ name }) => ({ ...reply(name), unhealed: ["peer-1"] }));
+    for (const seen of [seenHere, seenElsewhere])
+      expect(await clusterStatus(seen, false)).toMatchObject({ health: "degraded", unhealed: ["peer-1"] });
   });
 
   test("says whether clients can read and write", async () => {

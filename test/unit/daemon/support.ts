@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { MilvusClient } from "@zilliz/milvus2-sdk-node";
+import type { StatusReply } from "../../../lib/api/wire";
 import type { FormRequest } from "../../../lib/api/wire";
 import { FolderTarget } from "../../../lib/backups/folder";
 import { compileSpec } from "../../../lib/cluster/compile";
@@ -96,6 +97,8 @@ export class FakeHost {
   readonly answers = new Map<string, HttpAnswer | Error>();
   /** Requests that were made with `send`, as "METHOD /path?query". */
   readonly sentTo: string[] = [];
+  /** What this daemon's GET /status adds to that of a healthy cluster. */
+  status: Partial<StatusReply> = {};
   passwords = ["Milvus"];
   /** Term while this peer leads; undefined makes it a follower. */
   term: string | undefined = this.store.put(keys("c1").leader, "peer-1");
@@ -180,6 +183,8 @@ export class FakeHost {
   }
 
   private async answer(url: string): Promise<HttpAnswer> {
+    if (new URL(url).pathname === "/status")
+      return this.answerWith(JSON.stringify({ health: "ok", peers: [], ...this.status }));
     const found = this.answers.get(url) ?? { status: 200, body: "ok" };
     if (found instanceof Error) throw found;
     return found;

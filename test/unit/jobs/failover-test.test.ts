@@ -17,7 +17,10 @@ import { identityOf, SECRETS, specOf } from "../daemon/support";
 
 jest.mock("node:timers/promises", () => jest.requireActual("../../support/fakeable-sleep"));
 jest.mock("../../../lib/daemon/supervisor/network/connect");
-jest.mock("../../../lib/daemon/jobs/converge/repair", () => ({ healDrives: jest.fn() }));
+jest.mock("../../../lib/daemon/jobs/converge/repair", () => ({
+  healDrives: jest.fn(),
+  HEAL_MS: 24 * 3_600_000,
+}));
 jest.setTimeout(120_000);
 
 const NAMES = ["peer-1", "peer-2", "peer-3"];
@@ -207,6 +210,21 @@ test.each([
 ])("leaves nothing behind when it is %s during an isolation", async (_, interrupt) => {
   during("isolate-peer peer-1", interrupt);
   expect([(await runJob()).state, injected.length, leftovers()]).toEqual(["cancelled", 2, []]);
+});
+
+test("waits for a MinIO heal before the next fault, even if that takes longer than a recovery may", async () => {
+  let injectedAtHeal: string[] = [];
+  during("kill-coordinator peer-3", () => {
+    status = {
+      ...HEALTHY,
+      health: "degraded",
+      unhealed: ["peer-3"],
+      service: { reads: { ok: true }, writes: { ok: true } },
+    };
+    setTimeout(() => ([status, injectedAtHeal] = [HEALTHY, [...injected]]), 700_000);
+  });
+  expect((await runJob()).state).toBe("succeeded");
+  expect(injectedAtHeal).toEqual(["kill-coordinator peer-3 by peer-1"]);
 });
 
 test("injects nothing into a degraded cluster", async () => {

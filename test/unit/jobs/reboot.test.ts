@@ -1,14 +1,17 @@
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { StatusReply } from "../../../lib/api/wire";
+import { check } from "../../../lib/daemon/jobs/converge/check";
 import { reboot } from "../../../lib/daemon/jobs/types/reboot";
 import { stopCluster } from "../../../lib/daemon/jobs/types/start-stop";
 import { NotLeader } from "../../../lib/daemon/store/records";
 import { rebootVm } from "../../../lib/daemon/tasks/vm";
+import type { ChangeStep } from "../../../lib/plan/step";
 import { eventually } from "../../support/eventually";
 import { type FakeHost, temporaryDir } from "../daemon/support";
 import { healStatus } from "../minio/support";
-import { formed, sicken } from "./converge-support";
+import { changed, formed, jobOf as changeOf, sicken } from "./converge-support";
 import { type Peers, TestJob } from "./peers-support";
 
 jest.setTimeout(60_000);
@@ -22,11 +25,14 @@ beforeEach(async () => {
 afterEach(() => peers.stop());
 
 /** MinIO reports that all drives are online, and heals at once. */
-function minioAnswers(answers: FakeHost["answers"]): void {
+function minioAnswers(answers: FakeHost["answers"], faulty?: string): void {
   const servers = peers.spec.peers.map(({ name }) => ({
     endpoint: `${name}:9000`,
     uptime: 100,
-    drives: [1, 2, 3, 4].map((i) => ({ endpoint: `/drives/drive${i}`, state: "ok" })),
+    drives: [1, 2, 3, 4].map((i) => ({
+      endpoint: `/drives/drive${i}`,
+      state: name === faulty && i === 1 ? "faulty" : "ok",
+    })),
   }));
   for (const { address } of peers.spec.peers) {
     const at = `https://${address}:9000/minio/admin/v3`;
@@ -136,4 +142,48 @@ describe("stops nothing", () => {
 test("is refused while the cluster is stopped", async () => {
   await new TestJob(peers, stopCluster, {}).run(peers.elect("peer-1"));
   await expect(jobOf().run(peers.elect("peer-1"))).rejects.toThrow(/^the cluster is stopped/);
+});
+
+describe.each(["a reboot", "a change"])("%s", (kind) => {
+  /** Runs the first step with this status, which lasts until the job reports it. Returns what the job has waited for. */
+  async function waits(status: Partial<StatusReply>): Promise<string[]> {
+    const leader = peers.elect("peer-1");
+    const details: string[] = [];
+    const detail = (text: string): void => {
+      if (!text.includes("safe to disrupt")) return;
+      expect(peers.all.flatMap(({ host }) => host.events)).toEqual([]);
+      details.push(text.split(": ")[1]!);
+      leader.host.status = {};
+    };
+    leader.host.status = status;
+    const { signal } = new AbortController();
+    if (kind === "a reboot") {
+      const ctx = jobOf("peer-3").context(leader, signal);
+      await reboot.steps(ctx.params, peers.spec)[0]!.run({ ...ctx, detail });
+    } else {
+      const job = changeOf(peers, { from: peers.spec, to: changed(peers, { loadBalancing: "spread" }) });
+      await check.run({ ...job.context(leader, signal), detail }, {} as ChangeStep);
+    }
+    return details;
+  }
+
+  test("waits until MinIO has healed a peer that an earlier fault took offline", async () => {
+    expect(await waits({ unhealed: ["peer-2"] })).toEqual(["MinIO hasn't healed peer-2 yet"]);
+  });
+
+  test("waits while a peer is out of service", async () => {
+    expect(await waits({ outOfService: { peer: "peer-2", reason: "" } })).toEqual([
+      "peer-2 is out of service",
+    ]);
+  });
+
+  test("heals MinIO itself while automatic actions are paused", async () => {
+    expect(await waits({ unhealed: ["peer-2"], paused: { since: "2026-03-01T12:00:00Z" } })).toEqual([]);
+    expect(peers.of("peer-1").host.sentTo).toContain("POST /minio/admin/v3/heal/?forceStart=true");
+  });
+
+  test("doesn't wait for a heal that a failed drive prevents", async () => {
+    minioAnswers(peers.of("peer-1").host.answers, "peer-3");
+    expect(await waits({ unhealed: ["peer-3"] })).toEqual([]);
+  });
 });

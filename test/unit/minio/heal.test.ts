@@ -30,7 +30,7 @@ function pool(leads = true, incomplete?: string, etcd: { unhealed?: readonly str
     now += 36_000;
     return tick();
   };
-  return { etcd, nodes, healed, tick, later, fail: (error?: Error) => void (failure = error) };
+  return { healer, etcd, nodes, healed, tick, later, fail: (error?: Error) => void (failure = error) };
 }
 
 test("heals once, after all nodes use the drives of a returned peer again", async () => {
@@ -124,4 +124,32 @@ test("leaves healing to the leader", async () => {
   nodes.set("peer-3", { drivesOnline: 4, uptime: 3 });
   expect(await later()).toBe("drives of peer-3 are back; the leader heals them");
   expect([healed, etcd.unhealed]).toEqual([[], []]);
+});
+
+test("a follower reports an outage that it has seen until the leader could have healed it", async () => {
+  const { healer, nodes, tick, later } = pool(false, undefined, { unhealed: [] });
+  await tick();
+  nodes.set("peer-3", { drivesOnline: 4, uptime: 3 });
+  await tick();
+  expect(healer.recentlyOffline).toEqual(["peer-3"]);
+  await later();
+  expect(healer.recentlyOffline).toEqual([]);
+});
+
+test("records an outage right after MinIO's first start", async () => {
+  const { etcd, nodes, tick } = pool();
+  for (const drivesOnline of [0, 4, 0]) {
+    nodes.set("peer-3", { drivesOnline, uptime: 0 });
+    await tick();
+  }
+  expect(etcd.unhealed).toEqual(["peer-3"]);
+});
+
+test("a single node misses no write while it restarts", async () => {
+  const { healer, etcd, nodes, tick } = pool(true, undefined, { unhealed: ["peer-1"] });
+  for (const other of ["peer-2", "peer-3"]) nodes.delete(other);
+  await tick();
+  nodes.set("peer-1", { drivesOnline: 4, uptime: 3 });
+  await tick();
+  expect([etcd.unhealed, healer.recentlyOffline]).toEqual([[], []]);
 });

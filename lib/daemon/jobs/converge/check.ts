@@ -1,11 +1,9 @@
 import type { ChangeParams } from "../../../api/wire";
 import { hasEtcd } from "../../../cluster/etcd";
 import { clientAddress, namesOf, peerOf } from "../../../cluster/host";
-import { hasMinio, nearestFirst } from "../../../cluster/pool";
 import { rolesIn } from "../../../cluster/roles";
 import { lineNumber } from "../../../cluster/version";
 import { MILVUS_SESSIONS } from "../../../milvus/sessions";
-import { MinioAdapter } from "../../../minio/adapter";
 import { planChange } from "../../../plan/change";
 import { allowsFewerReplicas, crowdedRefusals } from "../../../plan/crowded";
 import { touchedByDrift } from "../../../plan/drift";
@@ -14,23 +12,17 @@ import { lostPulsarHost, lostWord, pulsarSources } from "../../../plan/queue";
 import { canSpare, driveOnPeerText } from "../../../plan/resilience";
 import { bytesText, fewOf } from "../../../plan/text";
 import { etcdClientUrl } from "../../../render";
+import { componentBlockers } from "../../status/disruption";
 import { loadedAt } from "../../status/loaded";
 import { reportComponents } from "../../tasks/containers";
 import { reportFullDisks } from "../../tasks/vm";
 import { attempt } from "../steps";
-import {
-  type ChangeContext,
-  type ChangeExecutor,
-  possibleSecrets,
-  refuseStale,
-  rootPassword,
-  steadyPeers,
-} from "./context";
+import { type ChangeContext, type ChangeExecutor, refuseStale, rootPassword, steadyPeers } from "./context";
 import { ServiceGate } from "./gate";
 import { refuseTakenPorts } from "./network";
+import { awaitRecovery, minioNodes, PEER_MS } from "./recovery";
 import { handOutSecrets } from "./replace-secrets";
 
-const PEER_MS = 30_000;
 const MIB = 2 ** 20;
 /** etcd and MinIO stop when a disk is full, and a change writes snapshots, logs and new containers. */
 const FREE_BYTES = 512 * MIB;
@@ -42,11 +34,10 @@ export const check: ChangeExecutor = {
   run: async (ctx) => {
     const { from } = ctx.params;
     await refuseOlderMilvus(ctx);
-    await refuseUnhealthy(ctx);
+    const going = from.peers.filter((peer) => !steadyPeers(ctx.params).includes(peer));
+    await requireSafe(ctx, namesOf(going));
     await refuseTakenPorts(ctx);
     await refuseSmallQuota(ctx);
-    const going = from.peers.filter((peer) => !steadyPeers(ctx.params).includes(peer));
-    if (!isRepair(ctx.params)) await refuseLostDrives(ctx, namesOf(going));
     await handOutSecrets(ctx);
     await refuseOutage(ctx);
   },
@@ -54,9 +45,19 @@ export const check: ChangeExecutor = {
 
 /** The same checks before one peer is taken out of service for a while. */
 export async function checkWithout(ctx: ChangeContext, peer: string): Promise<void> {
-  await refuseUnhealthy(ctx);
-  await refuseLostDrives(ctx, [peer]);
+  await requireSafe(ctx, [peer]);
   await refuseOutage(ctx);
+}
+
+/** A repair or a Pulsar failover doesn't wait, because clients may depend on it. */
+async function requireSafe(ctx: ChangeContext, going: readonly string[]): Promise<void> {
+  const refuseFaults = async (): Promise<void> => {
+    await refuseUnhealthy(ctx);
+    if (!isRepair(ctx.params)) await refuseLostDrives(ctx, going);
+  };
+  await refuseFaults();
+  if (isRepair(ctx.params) || lostPulsarHost(ctx.params) !== undefined) return;
+  if (await awaitRecovery(ctx)) await refuseFaults();
 }
 
 /** An interrupted upgrade can only be undone before a newer coordinator has led. */
@@ -95,9 +96,9 @@ async function problemsOn(ctx: ChangeContext, peer: string, isExcused: IsExcused
     return [`${problem}${hadPulsar ? ` (if its VM is permanently lost: ${lostWord(peer)})` : ""}`];
   }
   const [{ components }, { full }] = result;
-  const sick = components.filter(({ name, health }) => health !== "healthy" && !isExcused(peer, name));
+  const required = components.filter(({ name }) => !isExcused(peer, name));
   return [
-    ...sick.map((c) => `${c.name} on ${peer} is ${c.health}${c.detail ? ` (${c.detail})` : ""}`),
+    ...componentBlockers(peer, required).map(({ text }) => text),
     ...full.map((d) => `the disk of ${d.path} on ${peer} is full (${bytesText(d.freeBytes)} left)`),
   ];
 }
@@ -143,11 +144,8 @@ async function refuseSmallQuota({ params, adapters }: ChangeContext): Promise<vo
 /** MinIO's layout may allow that these peers are away, but not if other drives have failed already. */
 async function refuseLostDrives(ctx: ChangeContext, going: readonly string[]): Promise<void> {
   const { from: spec } = ctx.params;
-  if (!hasMinio(spec) || going.length === 0) return;
-  const [first, ...others] = await possibleSecrets(ctx);
-  const [via] = nearestFirst(spec, ctx.identity.name).filter((name) => !going.includes(name));
-  if (via === undefined) return;
-  const nodes = await new MinioAdapter(ctx.adapters.http, spec, first, others).nodes(via);
+  if (going.length === 0) return;
+  const nodes = await minioNodes(ctx, going);
   const lost = nodes.flatMap((node) => node.lost);
   // A peer whose drives are all offline takes nothing more away.
   const here = nodes.filter((node) => going.includes(node.peer) && node.drivesOnline > 0);

@@ -15,7 +15,7 @@ const HEALTHY_MS = 300_000;
 /** Time for Milvus' roles to recover once everything that they need is back. */
 const RECOVERY_MS = 120_000;
 /** Disks of some TiB take hours. */
-const HEAL_MS = 24 * 3_600_000;
+export const HEAL_MS = 24 * 3_600_000;
 /** A scan can miss an object because of a lock or a short outage. */
 const HEAL_SCANS = 3;
 

@@ -8,8 +8,9 @@ import { rebootVm, reportBoot } from "../../tasks/vm";
 import { checkWithout } from "../converge/check";
 import { refuseUnfinished, type ChangeContext } from "../converge/context";
 import { ServiceGate } from "../converge/gate";
+import { awaitRecovery } from "../converge/recovery";
 import { healDrives, unhealthyOn } from "../converge/repair";
-import { leaveToNextLeader, waitFor } from "../steps";
+import { clusterStatus, leaveToNextLeader, waitFor } from "../steps";
 import { BadJob, type JobContext, type JobStep, type JobType } from "../type";
 
 /** From the boot of a VM until everything there is healthy. */
@@ -98,6 +99,8 @@ const rejoin = (name: string): JobStep<Params> => ({
     const limits = { deadlineMs: HEALTHY_MS, everyMs: 1_000 };
     await waitFor(ctx, `the components of ${name}`, unhealthy, limits);
     await healDrives(unchanged(ctx), [name]);
+    // So that the health is ok when the job ends. While paused, the record of unhealed peers stays.
+    if (!(await clusterStatus(ctx)).paused) await awaitRecovery(unchanged(ctx));
     const gate = new ServiceGate(unchanged(ctx));
     await gate.pass(`after the reboot of ${name}`);
     await gate.close();

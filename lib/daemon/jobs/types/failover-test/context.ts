@@ -1,5 +1,5 @@
-import type { FaultResult, StatusReply } from "../../../../api/wire";
-import { clientAddress, hostPort } from "../../../../cluster/host";
+import type { FaultResult } from "../../../../api/wire";
+import { clientAddress } from "../../../../cluster/host";
 import type { MilvusSession } from "../../../../milvus/interface";
 import type { IdRange } from "../../../../milvus/workload";
 import { waitFor } from "../../steps";
@@ -9,7 +9,6 @@ import type { JobContext } from "../../type";
 export const COLLECTION = "milvus_onprem_failover_test";
 /** Longer than the supervisor keeps a peer out of service, which is at most 8 minutes. */
 const RECOVERY_TIMEOUT_MS = 600_000;
-const STATUS_TIMEOUT_MS = 10_000;
 
 export type Context = JobContext<{ readonly seconds: number }>;
 
@@ -27,14 +26,6 @@ export function stateOf({ result }: Context): State {
 
 export function recordStart(ctx: Context, step: string): Promise<void> {
   return ctx.setResult({ started: [...stateOf(ctx).started, step] });
-}
-
-/** What `milvus-onprem status` shows on this peer. */
-export async function clusterStatus({ adapters, identity }: Context): Promise<StatusReply> {
-  const url = `https://${hostPort(identity.address, identity.daemonPort)}/status`;
-  const { status, body } = await adapters.http.get(url, STATUS_TIMEOUT_MS);
-  if (status !== 200) throw new Error(`${identity.name}: GET /status returned ${status}`);
-  return JSON.parse(body) as StatusReply;
 }
 
 export async function withSession<T>(ctx: Context, work: (s: MilvusSession) => Promise<T>): Promise<T> {

@@ -1,11 +1,13 @@
 import { z } from "zod";
 import { defaultReplicas } from "../../../../cluster/replicas";
 import { createCollection, dropCollection } from "../../../../milvus/workload";
+import { isOnlyHealing } from "../../../status/disruption";
 import { ISOLATION_SECONDS, isolationSeconds, removeIsolation } from "../../../tasks/faults";
 import { refuseUnfinished } from "../../converge/context";
-import { attempt, leaveToNextLeader } from "../../steps";
+import { HEAL_MS } from "../../converge/repair";
+import { attempt, clusterStatus, leaveToNextLeader } from "../../steps";
 import type { JobStep, JobType } from "../../type";
-import { clusterStatus, COLLECTION, type Context, poll, recordStart, stateOf, withSession } from "./context";
+import { COLLECTION, type Context, poll, recordStart, stateOf, withSession } from "./context";
 import { coordinatorCrash, endIsolation, type Fault, isolation } from "./faults";
 import { incompleteReplicas, measure, untilRecovered } from "./measure";
 import { assertTestable, peersToIsolate, whyUnhealthy } from "./plan";
@@ -51,6 +53,7 @@ const faultStep = (fault: Fault, index: number): JobStep<Params> => ({
     ctx.log(`downtime: reads ${downtimeMs.reads} ms, writes ${downtimeMs.writes} ms`);
     if (error !== undefined) throw new Error(error);
     await fault.heal?.(ctx);
+    await untilSafe(ctx);
   },
 });
 
@@ -63,8 +66,17 @@ async function runFault(ctx: Context, fault: Fault): ReturnType<typeof measure> 
     ctx.log("the leader changed during this fault: it is repeated once the cluster is healthy", "warn");
     await untilRecovered(ctx);
   }
-  await poll(ctx, "a healthy cluster", async () => whyUnhealthy(await clusterStatus(ctx)));
+  await untilSafe(ctx);
   return measure(ctx, fault);
+}
+
+async function untilSafe(ctx: Context): Promise<void> {
+  const healing = async (): Promise<string | undefined> => {
+    const status = await clusterStatus(ctx);
+    return isOnlyHealing(status) && !status.paused ? whyUnhealthy(status) : undefined;
+  };
+  await poll(ctx, "MinIO's heal", healing, HEAL_MS);
+  await poll(ctx, "a healthy cluster", async () => whyUnhealthy(await clusterStatus(ctx)));
 }
 
 async function cleanUp(ctx: Context): Promise<void> {

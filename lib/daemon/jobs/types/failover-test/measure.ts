@@ -3,9 +3,10 @@ import { clientAddress, ownFirst } from "../../../../cluster/host";
 import { virtualAddress } from "../../../../cluster/virtual-ip";
 import { type IdRange, missingRows, Workload } from "../../../../milvus/workload";
 import { fewOf } from "../../../../plan/text";
+import { isOnlyHealing } from "../../../status/disruption";
 import { tryConnect } from "../../../supervisor/network/connect";
-import { attempt } from "../../steps";
-import { clusterStatus, COLLECTION, type Context, poll, recordStart, stateOf, withSession } from "./context";
+import { attempt, clusterStatus } from "../../steps";
+import { COLLECTION, type Context, poll, recordStart, stateOf, withSession } from "./context";
 import type { Fault } from "./faults";
 import { whyUnhealthy } from "./plan";
 
@@ -68,7 +69,9 @@ export async function untilRecovered(ctx: Context, workload?: Workload, minMs = 
   await poll(ctx, "a healthy cluster", async () => {
     const healthySinceMs = sinceMs ?? performance.now();
     sinceMs = undefined;
-    const problem = whyUnhealthy(await clusterStatus(ctx));
+    const status = await clusterStatus(ctx);
+    // The next fault waits for the heal, without the load and with a longer timeout.
+    const problem = isOnlyHealing(status) ? undefined : whyUnhealthy(status);
     if (problem !== undefined) return problem;
     sinceMs = healthySinceMs;
     if (performance.now() < Math.max(sinceMs + STABLE_MS, earliestMs))

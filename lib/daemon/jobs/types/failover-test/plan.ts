@@ -6,7 +6,7 @@ import { peersWith, roleNames } from "../../../../cluster/roles";
 import type { ClusterSpec } from "../../../../cluster/spec";
 import { familyOf } from "../../../../cluster/version";
 import { resilience } from "../../../../plan/resilience";
-import { unhealthyComponents } from "../../../status/health";
+import { whyUnsafe } from "../../../status/disruption";
 
 /** Releases whose daemons can neither inject faults nor continue the job. */
 const OLDER_RELEASE = /^0\.[12]\./;
@@ -37,10 +37,5 @@ function whyUnsupported(spec: ClusterSpec, { peers }: StatusReply): string | und
 }
 
 export function whyUnhealthy(status: StatusReply): string | undefined {
-  const { health, paused, outOfService } = status;
-  if (paused) return "automatic actions are paused (see milvus-onprem unpause)";
-  if (health === "ok") return undefined;
-  const out = outOfService ? [`${outOfService.peer} is out of service`] : [];
-  const details = [...out, ...unhealthyComponents(status), "see milvus-onprem status"];
-  return `the cluster is ${health} (${details.join("; ")})`;
+  return status.paused ? "automatic actions are paused (see milvus-onprem unpause)" : whyUnsafe(status);
 }
