@@ -10,7 +10,7 @@ const IMPORTS: Readonly<Record<string, string>> = {
 const OTHER = Object.keys(IMPORTS).find((cdk) => cdk !== CDK)!;
 
 try {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- an import would say no more than "Cannot find module"
+  // oxlint-disable-next-line typescript/no-require-imports -- an import would say no more than "Cannot find module"
   require("cdktf");
 } catch (cause) {
   const message = `"${IMPORTS[CDK]}" needs the package "${CDK}", which can't be loaded; install it, or import "${IMPORTS[OTHER]}" if the program is written for "${OTHER}"`;

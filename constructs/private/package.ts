@@ -4,7 +4,10 @@ import { name, version } from "../../package.json";
 
 /** Programs in dist/ that are published with the library. */
 export type Program =
-  "terraform-provider-milvus" | "terraform-provider-milvus.zip" | "milvus-onprem" | "milvus-onprem.gz";
+  | "terraform-provider-milvus"
+  | "terraform-provider-milvus.zip"
+  | "milvus-onprem"
+  | "milvus-onprem.gz";
 
 /** Version of this package, and so of its Terraform provider. */
 export const packageVersion: string = version;

@@ -99,7 +99,14 @@ export async function stopDaemon(host: Machine): Promise<void> {
 export interface DaemonState {
   /** As Docker calls it; "missing" if there is no such container. */
   readonly status:
-    "missing" | "created" | "running" | "paused" | "restarting" | "removing" | "exited" | "dead";
+    | "missing"
+    | "created"
+    | "running"
+    | "paused"
+    | "restarting"
+    | "removing"
+    | "exited"
+    | "dead";
   /** How often Docker has restarted it because it ended. */
   readonly restarts: number;
   readonly exitCode: number;

@@ -1,4 +1,4 @@
-/* eslint-disable @typescript-eslint/no-require-imports -- only the module itself can be changed, not a copy of its exports */
+/* oxlint-disable typescript/no-require-imports -- only the module itself can be changed, not a copy of its exports */
 import { Channel, type ChannelCredentials, type ChannelOptions, type connectivityState } from "@grpc/grpc-js";
 import protoLoader = require("@grpc/proto-loader");
 import { type ClientConfig, ErrorCode, MilvusClient, type ResStatus } from "@zilliz/milvus2-sdk-node";

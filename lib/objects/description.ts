@@ -68,10 +68,8 @@ export function indexEntry(field: string, { type, metric, params }: DeclaredInde
 
 /** Only the parts that one of `declared` has. With none, as in an import, everything but the properties. */
 export function declarationOf(c: Described, declared: readonly Collection[]): Omit<Collection, "loaded"> {
-  const only = <T>(
-    live: Record<string, T>,
-    part: (d: Collection) => object | undefined,
-  ): Record<string, T> => (declared.length === 0 ? live : managed(live, declared.map(part)));
+  const only = <T>(live: Record<string, T>, part: (d: Collection) => object | undefined): Record<string, T> =>
+    declared.length === 0 ? live : managed(live, declared.map(part));
   const fields = c.fields
     .filter((f) => f.name !== DYNAMIC_FIELD && !f.struct)
     .map((f) => [f.name, declaredField(f)] as const);

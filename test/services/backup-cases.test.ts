@@ -95,17 +95,14 @@ test("inserts, retried inserts, upserts and deletes during a backup cause no ala
 });
 
 describe("a backup", () => {
-  test.concurrent(
-    "has the rows that duplicates push out of one segment's limit, while another fills the page",
-    async () => {
-      await milvus.create("hole", [ID, VECTOR], [...rows(10_000), ...rows(10_000)]);
-      await ok(milvus.client.flushSync({ collection_names: ["hole"] }));
-      await milvus.insert("hole", rows(20_000).slice(10_000));
-      expect((await milvus.backup("hole")).data.collections).toMatchObject([
-        { rows: 20_000, sourceRows: 30_000 },
-      ]);
-    },
-  );
+  test.concurrent("has the rows that duplicates push out of one segment's limit, while another fills the page", async () => {
+    await milvus.create("hole", [ID, VECTOR], [...rows(10_000), ...rows(10_000)]);
+    await ok(milvus.client.flushSync({ collection_names: ["hole"] }));
+    await milvus.insert("hole", rows(20_000).slice(10_000));
+    expect((await milvus.backup("hole")).data.collections).toMatchObject([
+      { rows: 20_000, sourceRows: 30_000 },
+    ]);
+  });
 
   test.concurrent("keeps a leading U+FEFF in keys, texts and arrays, and the empty key", async () => {
     const tags = {

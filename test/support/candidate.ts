@@ -23,7 +23,8 @@ export type CandidateOrder =
 
 /** `acts`: it leads, and has written for the first time. */
 export type CandidateNews =
-  { readonly acts: string } | { readonly wrote: boolean; readonly believesIn: string | null };
+  | { readonly acts: string }
+  | { readonly wrote: boolean; readonly believesIn: string | null };
 
 function tell(news: CandidateNews): void {
   process.stdout.write(`${JSON.stringify(news)}\n`);

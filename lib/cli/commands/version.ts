@@ -64,7 +64,7 @@ export function addDaemon(program: Command): void {
     .action(async ({ worker }: { worker?: boolean }) => {
       if (worker) return (await import("../../backups/worker/child.js")).serveWorker();
       // Loaded only here, because that takes longer than any other command.
-      // eslint-disable-next-line @typescript-eslint/no-require-imports
+      // oxlint-disable-next-line typescript/no-require-imports
       const { runDaemon } = require("../../daemon") as typeof DaemonModule;
       await runDaemon();
     });

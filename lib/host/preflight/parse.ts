@@ -56,7 +56,8 @@ const words = (text: string): string[] => text.split(/\s+/).filter((word) => wor
 const mebibytes = (kib: string | undefined): number => Math.floor(Number(kib) / 1024);
 
 function disk([path, device = "", mount = "", filesystem = "", total, free, rotational]: string[]):
-  DiskFacts | undefined {
+  | DiskFacts
+  | undefined {
   if (path === undefined) return undefined;
   // virtio disks always claim to rotate
   const known = rotational === "0" || (rotational === "1" && !device.startsWith("/dev/vd"));

@@ -6,7 +6,9 @@ export interface DynamicValue {
 }
 
 export type PathStep =
-  { attribute_name: string } | { element_key_string: string } | { element_key_int: number };
+  | { attribute_name: string }
+  | { element_key_string: string }
+  | { element_key_int: number };
 
 export interface WireDiagnostic {
   severity: "ERROR" | "WARNING";

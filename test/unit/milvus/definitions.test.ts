@@ -1,4 +1,4 @@
-/* eslint-disable @typescript-eslint/no-require-imports -- a spy needs the module itself */
+/* oxlint-disable typescript/no-require-imports -- a spy needs the module itself */
 import protoLoader = require("@grpc/proto-loader");
 import { MilvusClient } from "@zilliz/milvus2-sdk-node";
 import { readDefinitionsOnce } from "../../../lib/milvus/client";
