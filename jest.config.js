@@ -1,7 +1,11 @@
-/** Projects, fastest first: tools/test.sh runs them in this order and adds up their counts. */
+/** Long tests are in files named *.long.test.ts, or have [long] in their title. */
+const long = process.env.MILVUS_ONPREM_LONG === "1";
+
 const project = (displayName) => ({
   displayName,
   testMatch: [`<rootDir>/test/${displayName}/**/*.test.ts`],
+  testPathIgnorePatterns: long ? [] : ["\\.long\\.test\\.ts$"],
+  setupFilesAfterEnv: displayName === "cluster" ? ["<rootDir>/test/cluster/setup.ts"] : [],
   modulePathIgnorePatterns: ["<rootDir>/.cache", "<rootDir>/dist", "cdktf.out"],
   transform: {
     "\\.[jt]s$": [
@@ -27,5 +31,6 @@ const project = (displayName) => ({
 module.exports = {
   // A busy machine is no failure: what has a deadline of its own says so itself.
   testTimeout: 30_000,
-  projects: ["unit", "provider", "services", "lab", "faults"].map(project),
+  testNamePattern: long ? undefined : "^(?![^]*\\[long\\])",
+  projects: ["unit", "integration", "provider", "services", "cluster", "lab", "faults"].map(project),
 };

@@ -2,15 +2,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { launchChromium, newPage } from "../test/support/browser";
 import { Daemons } from "../test/support/daemons";
-import { withVirtualIp } from "../test/support/partial-faults";
 import { onPeer } from "../test/support/peers";
+import { sharedCluster } from "../test/support/shared-cluster";
 
 const TARGET_MIB = 20;
 const PAGES = ["overview", "overview", "events", "jobs", "logs/peer-2/proxy"];
 const SAMPLES = 12;
 
 async function main(): Promise<void> {
-  const { lab, deployment } = await withVirtualIp();
+  const { lab, deployment } = await sharedCluster();
   /** Mean of a minute, because garbage collections move it. */
   const residentMib = async (): Promise<number> => {
     const script = "grep VmRSS /proc/$(pgrep -f '^node /usr/local/bin/milvus-onprem daemon')/status";

@@ -7,9 +7,9 @@ import type { Lab, Vm } from "../lab";
 import { MilvusAdapter } from "../lib/milvus/adapter";
 import type { MilvusSession } from "../lib/milvus/interface";
 import { createCollection, dropCollection, missingRows, Workload } from "../lib/milvus/workload";
-import { hang, withVirtualIp } from "../test/support/partial-faults";
+import { hang } from "../test/support/partial-faults";
 import { onPeer, rootPassword, untilHealthy } from "../test/support/peers";
-import { type SharedCluster, virtualIpOf } from "../test/support/shared-cluster";
+import { sharedCluster, type SharedCluster, virtualIpOf } from "../test/support/shared-cluster";
 import { median } from "./report";
 
 /** Longer than a session lasts, so that late effects count too. */
@@ -101,7 +101,7 @@ async function downtimeMs(cluster: SharedCluster, { begin, without }: Fault, run
 }
 
 async function main(pattern = ""): Promise<void> {
-  const cluster = await withVirtualIp();
+  const cluster = await sharedCluster();
   for (const fault of faultsOf(cluster.lab).filter(({ name }) => new RegExp(pattern).test(name))) {
     const all: number[] = [];
     while (all.length < (fault.runs ?? 1)) all.push(await downtimeMs(cluster, fault, all.length));

@@ -1,8 +1,8 @@
 /** CPU time and memory of idle daemons, with their child processes. Exits with 1 if a target is missed. It uses the tests' shared cluster. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab } from "../lab";
-import { withVirtualIp } from "../test/support/partial-faults";
 import { onPeer } from "../test/support/peers";
+import { sharedCluster } from "../test/support/shared-cluster";
 
 const TARGET = { cpuPercent: 1.5, memoryMib: 100 };
 /** A new daemon checks more often at first, and V8 still compiles its code. */
@@ -32,7 +32,7 @@ async function usage(
 }
 
 async function main(): Promise<void> {
-  const { lab } = await withVirtualIp();
+  const { lab } = await sharedCluster();
   const all = () => Promise.all(lab.vms.map(({ index }) => usage(lab, index)));
   await sleep(SETTLE_MS);
   const before = await all();

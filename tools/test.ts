@@ -38,24 +38,24 @@ const REPORTS = join(ROOT, ".cache/test-reports");
 /** These tests run several daemons with TLS, and take half the time of all unit tests. */
 const JOBS = "test/unit/jobs";
 /** The lab test in `npm test`: a cluster is formed, used, loses a VM, and is destroyed. */
-const CLUSTER = "test/lab/cluster";
+const CLUSTER = "test/cluster/10-bootstrap";
 /** These share one cluster, in this order. */
 const SHARING = [
-  "test/lab/backups",
+  "test/cluster/20-backups",
   "test/lab/change",
-  "test/lab/repair",
-  "test/faults/silence",
-  "test/faults/virtual-ip",
-  "test/faults/partial",
-  "test/lab/observability",
-  "test/faults/oversized",
-  "test/faults/control",
-  "test/faults/root-password",
-  "test/faults/failover-test",
-  "test/lab/drives",
-  "test/lab/firewall",
+  "test/cluster/61-repair",
+  "test/cluster/50-silence",
+  "test/cluster/30-virtual-ip",
+  "test/cluster/60-partial",
+  "test/cluster/40-observability",
+  "test/cluster/62-oversized",
+  "test/cluster/63-control",
+  "test/cluster/64-root-password",
+  "test/cluster/65-failover-test",
+  "test/cluster/66-drives",
+  "test/cluster/70-firewall",
   // Must be last: for a minute after it, daemons answer 429 instead of 401.
-  "test/lab/access",
+  "test/cluster/80-access",
 ];
 /** Only `--long` runs these: each takes minutes, and seldom fails unless the code that it tests has changed. */
 const RARE = [
@@ -71,18 +71,18 @@ const RARE = [
   "test/services/portable-backup",
   "test/services/rescue",
   "test/faults/apply",
-  "test/faults/oversized",
-  "test/faults/control",
-  "test/faults/root-password",
-  "test/faults/failover-test",
+  "test/cluster/62-oversized",
+  "test/cluster/63-control",
+  "test/cluster/64-root-password",
+  "test/cluster/65-failover-test",
   "test/lab/change",
   "test/lab/election",
   "test/lab/no-registry",
-  "test/lab/repair",
+  "test/cluster/61-repair",
   "test/lab/scale",
   "test/lab/takeover",
   "test/lab/upgrade",
-  "test/lab/drives",
+  "test/cluster/66-drives",
   "test/lab/first-cluster",
   "test/lab/full-disk",
 ];

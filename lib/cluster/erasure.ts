@@ -17,7 +17,7 @@ export interface ErasureLayout {
   readonly hostsLostForReads: number;
   /**
    * Hosts that may be lost while new objects can be written with full parity. MinIO may accept writes after even more losses, as long as more
-   * than half of a set is online, but then reports itself as unhealthy for writes: see test/lab/erasure.test.ts.
+   * than half of a set is online, but then reports itself as unhealthy for writes: see test/lab/erasure.long.test.ts.
    */
   readonly hostsLostForWrites: number;
 }

@@ -14,13 +14,9 @@ import { adjusted } from "../provider/support/adjusted";
 import { milvusWorkspace } from "../provider/support/milvus";
 import { unboxed } from "../provider/support/workspace";
 import { eventually } from "../support/eventually";
-import { long, onlyLong } from "../support/long";
+import { long } from "../support/long";
 import { etcdMembers, onPeer } from "../support/peers";
 import { Probe } from "../support/probe";
-
-const { test: rare } = onlyLong(
-  "an import by Terraform, a renewal of certificates, an upgrade, and VMs that join and leave take minutes",
-);
 
 jest.setTimeout(9 * 60_000);
 
@@ -214,58 +210,55 @@ describe("the cluster", () => {
     for (const n of [1, 2, 3]) expect(smoke.stdout).toContain(`${lab.vm(n).address}:19537`);
   });
 
-  rare(
-    "Terraform imports the cluster: the generated configuration plans no change, and an edit of it is applied",
-    async () => {
-      const workspace = await milvusWorkspace("");
-      try {
-        writeFileSync(workspace.path("token"), token, { mode: 0o600 });
-        const idOf = (n: number): string => {
-          const { user, address: host, privateKeyFile, hostKey } = lab.vm(n);
-          const login = { user, host, privateKeyFile, hostKey, timeoutSeconds: 20 };
-          return importIdText({ peers: [login], tokenFile: workspace.path("token") });
-        };
-        const block = (to: string, n: number): string =>
-          `import {\n  to = ${to}\n  id = ${JSON.stringify(idOf(n))}\n}\n`;
-        const peers = [1, 2, 3].map((n) => block(`milvus_peer.vm${n}`, n));
-        const all = [block("milvus_credentials.cluster", 2), ...peers, block("milvus_cluster.vectors", 1)];
-        workspace.configure(all.join(""));
-        const generated = await workspace.plan("-generate-config-out=generated.tf");
-        expect(unboxed(generated.output)).toContain("Secrets of cluster vectors are missing");
-        const config = adjusted(workspace.read("generated.tf"));
-        workspace.write("generated.tf", config);
-        const planned = await workspace.plan();
-        expect(planned.output).toContain("5 to import, 0 to add, 0 to change, 0 to destroy");
-        const applied = await workspace.apply({ TF_LOG: "info" });
-        expect(applied.output).toContain("5 imported, 0 added, 0 changed, 0 destroyed");
-        workspace.configure("");
-        const again = await workspace.plan();
-        expect({ code: again.code, output: again.output }).toMatchObject({ code: 0 });
-        for (const text of [config, planned.output, applied.output, again.output])
-          for (const secret of [token, password, "PRIVATE KEY"]) expect(text.includes(secret)).toBe(false);
-        expect(await workspace.attributes("milvus_credentials.cluster")).toMatchObject({
-          milvus_root_password: password,
-        });
+  test("[long] Terraform imports the cluster: the generated configuration plans no change, and an edit of it is applied", async () => {
+    const workspace = await milvusWorkspace("");
+    try {
+      writeFileSync(workspace.path("token"), token, { mode: 0o600 });
+      const idOf = (n: number): string => {
+        const { user, address: host, privateKeyFile, hostKey } = lab.vm(n);
+        const login = { user, host, privateKeyFile, hostKey, timeoutSeconds: 20 };
+        return importIdText({ peers: [login], tokenFile: workspace.path("token") });
+      };
+      const block = (to: string, n: number): string =>
+        `import {\n  to = ${to}\n  id = ${JSON.stringify(idOf(n))}\n}\n`;
+      const peers = [1, 2, 3].map((n) => block(`milvus_peer.vm${n}`, n));
+      const all = [block("milvus_credentials.cluster", 2), ...peers, block("milvus_cluster.vectors", 1)];
+      workspace.configure(all.join(""));
+      const generated = await workspace.plan("-generate-config-out=generated.tf");
+      expect(unboxed(generated.output)).toContain("Secrets of cluster vectors are missing");
+      const config = adjusted(workspace.read("generated.tf"));
+      workspace.write("generated.tf", config);
+      const planned = await workspace.plan();
+      expect(planned.output).toContain("5 to import, 0 to add, 0 to change, 0 to destroy");
+      const applied = await workspace.apply({ TF_LOG: "info" });
+      expect(applied.output).toContain("5 imported, 0 added, 0 changed, 0 destroyed");
+      workspace.configure("");
+      const again = await workspace.plan();
+      expect({ code: again.code, output: again.output }).toMatchObject({ code: 0 });
+      for (const text of [config, planned.output, applied.output, again.output])
+        for (const secret of [token, password, "PRIVATE KEY"]) expect(text.includes(secret)).toBe(false);
+      expect(await workspace.attributes("milvus_credentials.cluster")).toMatchObject({
+        milvus_root_password: password,
+      });
 
-        const kept = await started(3);
-        const spread = config.replace(/(load_balancing +)= null/, '$1= "spread"');
-        // An import can't know install_docker. Setting it changes the milvus_peers in place.
-        workspace.write("generated.tf", spread.replace(/(install_docker +)= false/g, "$1= true"));
-        const edited = await workspace.plan();
-        expect(edited.output).toContain("0 to add, 4 to change, 0 to destroy");
-        expect(edited.output).toMatch(/\+ ".*nginx/);
-        expect((await workspace.apply()).output).toContain("0 added, 4 changed, 0 destroyed");
-        expect(await started(3)).toBe(kept);
-        expect(await onPeer(lab, 3, "cat /etc/milvus-onprem/rendered/nginx.conf")).toContain("least_conn");
-        expect((await workspace.plan()).code).toBe(0);
-        expect((await status(lab.vm(1))).health).toBe("ok");
-      } finally {
-        workspace.remove();
-      }
-    },
-  );
+      const kept = await started(3);
+      const spread = config.replace(/(load_balancing +)= null/, '$1= "spread"');
+      // An import can't know install_docker. Setting it changes the milvus_peers in place.
+      workspace.write("generated.tf", spread.replace(/(install_docker +)= false/g, "$1= true"));
+      const edited = await workspace.plan();
+      expect(edited.output).toContain("0 to add, 4 to change, 0 to destroy");
+      expect(edited.output).toMatch(/\+ ".*nginx/);
+      expect((await workspace.apply()).output).toContain("0 added, 4 changed, 0 destroyed");
+      expect(await started(3)).toBe(kept);
+      expect(await onPeer(lab, 3, "cat /etc/milvus-onprem/rendered/nginx.conf")).toContain("least_conn");
+      expect((await workspace.plan()).code).toBe(0);
+      expect((await status(lab.vm(1))).health).toBe("ok");
+    } finally {
+      workspace.remove();
+    }
+  });
 
-  rare("certificates are renewed on all ports under load, and only Milvus' roles are recreated", async () => {
+  test("[long] certificates are renewed on all ports under load, and only Milvus' roles are recreated", async () => {
     const ports = [2379, 2380, 9000, 19500];
     const ends = async (n: number): Promise<string[]> =>
       Promise.all(
@@ -310,31 +303,28 @@ describe("the cluster", () => {
     expect((await status(lab.vm(1))).health).toBe("ok");
   });
 
-  rare(
-    "a fourth VM joins through any peer, with a token from there, after an interruption; nothing restarts on the other peers",
-    async () => {
-      const before = await Promise.all([1, 2, 3].map(started));
-      await refused(4, `${joinLine} --name vm2`, /belongs to the peer at .*--replace vm2/);
-      const made = await onPeer(lab, 2, "milvus-onprem join-token --valid 10m --output json");
-      const { join: line } = JSON.parse(made) as { join: string };
-      expect(line).toContain(lab.vm(2).address);
-      const first = type(4, line);
-      const running = "milvus-onprem jobs list --type converge --state running --output json";
-      await eventually("the leader takes it in", 60_000, async () =>
-        (await onPeer(lab, 1, running)).includes(lab.vm(4).address),
-      );
-      await onPeer(lab, 4, "pkill -INT -f '^docker run .* join '");
-      expect(await first).toMatchObject({ code: 1, stderr: expect.stringContaining("continues") });
-      const joined = await onPeer(lab, 4, `${line} --resume`, LONG_MS);
-      expect(joined).toContain(`vm4 at ${lab.vm(4).address} is a peer of vectors`);
-      const { health, peers } = await status(lab.vm(4));
-      expect([health, peers.map(({ name }) => name)]).toEqual(["ok", ["vm1", "vm2", "vm3", "vm4"]]);
-      expect(await Promise.all([1, 2, 3].map(started))).toEqual(before);
-      expect(await etcdMembers(lab)).toEqual(["vm1", "vm2", "vm3", "vm4"]);
-    },
-  );
+  test("[long] a fourth VM joins through any peer, with a token from there, after an interruption; nothing restarts on the other peers", async () => {
+    const before = await Promise.all([1, 2, 3].map(started));
+    await refused(4, `${joinLine} --name vm2`, /belongs to the peer at .*--replace vm2/);
+    const made = await onPeer(lab, 2, "milvus-onprem join-token --valid 10m --output json");
+    const { join: line } = JSON.parse(made) as { join: string };
+    expect(line).toContain(lab.vm(2).address);
+    const first = type(4, line);
+    const running = "milvus-onprem jobs list --type converge --state running --output json";
+    await eventually("the leader takes it in", 60_000, async () =>
+      (await onPeer(lab, 1, running)).includes(lab.vm(4).address),
+    );
+    await onPeer(lab, 4, "pkill -INT -f '^docker run .* join '");
+    expect(await first).toMatchObject({ code: 1, stderr: expect.stringContaining("continues") });
+    const joined = await onPeer(lab, 4, `${line} --resume`, LONG_MS);
+    expect(joined).toContain(`vm4 at ${lab.vm(4).address} is a peer of vectors`);
+    const { health, peers } = await status(lab.vm(4));
+    expect([health, peers.map(({ name }) => name)]).toEqual(["ok", ["vm1", "vm2", "vm3", "vm4"]]);
+    expect(await Promise.all([1, 2, 3].map(started))).toEqual(before);
+    expect(await etcdMembers(lab)).toEqual(["vm1", "vm2", "vm3", "vm4"]);
+  });
 
-  rare("one command installs another patch of Milvus on all peers", async () => {
+  test("[long] one command installs another patch of Milvus on all peers", async () => {
     await onPeer(lab, 1, "milvus-onprem upgrade v2.3.4 --yes", LONG_MS);
     for (const n of [1, 2, 3, 4])
       expect(await onPeer(lab, n, "docker inspect -f '{{.Config.Image}}' milvus-proxy")).toMatch(
@@ -342,12 +332,12 @@ describe("the cluster", () => {
       );
   });
 
-  rare("one command moves Pulsar", async () => {
+  test("[long] one command moves Pulsar", async () => {
     await onPeer(lab, 1, "milvus-onprem migrate-pulsar vm2 --yes", LONG_MS);
     expect(await onPeer(lab, 2, "docker inspect -f '{{.State.Running}}' milvus-pulsar")).toBe("true");
   });
 
-  rare("a command on another peer removes a peer, which can then be set up again", async () => {
+  test("[long] a command on another peer removes a peer, which can then be set up again", async () => {
     const out = "milvus-onprem remove-node vm4 --yes";
     const itself = await type(4, out);
     expect([itself.code, itself.stderr]).toEqual([
@@ -394,7 +384,7 @@ describe("the cluster", () => {
     await refused(3, init(), /holds data of an earlier cluster/);
   });
 
-  rare("a new VM replaces a lost one, and MinIO rebuilds its drives", async () => {
+  test("[long] a new VM replaces a lost one, and MinIO rebuilds its drives", async () => {
     await onPeer(lab, 4, `${joinLine} --replace vm3`, LONG_MS);
     const { health, peers } = await status(lab.vm(1));
     expect([health, peers[2]]).toMatchObject(["ok", { name: "vm3", address: lab.vm(4).address }]);
@@ -418,7 +408,7 @@ describe("the cluster", () => {
 });
 
 describe("with a pool for each VM", () => {
-  rare("a VM that joins later can have its own pool, too", async () => {
+  test("[long] a VM that joins later can have its own pool, too", async () => {
     const prepareAgain = async (n: number): Promise<void> => {
       await equip(n);
       await type(n, "milvus-onprem teardown --data --force");

@@ -1,4 +1,4 @@
-/** The console in real Chromium. test/lab/observability.test.ts has it on a real cluster. */
+/** The console in real Chromium. test/cluster/40-observability.test.ts has it on a real cluster. */
 import type { Browser, Locator, Page } from "playwright-core";
 import { consoleAssets } from "../../lib/daemon/console/assets";
 import { launchChromium, newPage, screenshot } from "../support/browser";

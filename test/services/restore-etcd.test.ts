@@ -5,13 +5,10 @@ import { text } from "node:stream/consumers";
 import { SnapshotDir } from "../../lib/backups/etcd-snapshots";
 import type { S3Storage } from "../../lib/cluster/spec";
 import { LocalMinio } from "../support/local-minio";
-import { onlyLong } from "../support/long";
 import { finished, RescueCluster } from "../support/rescue-cluster";
 import { logKeys } from "../support/woodpecker-metadata";
 
 jest.setTimeout(5 * 60_000);
-
-const { test: rare } = onlyLong("each restore without quorum waits for an election first");
 
 const BUCKET = "vectors";
 const cluster = "vectors";
@@ -137,62 +134,56 @@ test("restores a healthy etcd, and starts Milvus only once unknown segments are 
   }
 });
 
-rare(
-  "restores an older snapshot without quorum, but no damaged one, and not without the object store",
-  async () => {
-    await start("green");
-    const snapshot = await etcd.snapshotOn("peer-2", "a");
-    await writeMore();
-    const damaged = await etcd.snapshotOn("peer-2", "b");
-    await appendFile(join(new SnapshotDir(etcd.of("peer-2").config.identity.dataRoot).path, damaged), "x");
-    await etcd.snapshotOn("peer-2", "c");
-    await expect(restore(damaged)).rejects.toThrow(/no reachable peer has an intact snapshot.*-c\.db$/);
-    accessKey = "revoked";
-    await expect(restore(snapshot)).rejects.toThrow(/InvalidAccessKeyId.*nothing was changed$/);
-    expect(etcd.of("peer-1").etcd.events).toEqual(["start etcd"]);
-    accessKey = minio.accessKey;
+test("[long] restores an older snapshot without quorum, but no damaged one, and not without the object store", async () => {
+  await start("green");
+  const snapshot = await etcd.snapshotOn("peer-2", "a");
+  await writeMore();
+  const damaged = await etcd.snapshotOn("peer-2", "b");
+  await appendFile(join(new SnapshotDir(etcd.of("peer-2").config.identity.dataRoot).path, damaged), "x");
+  await etcd.snapshotOn("peer-2", "c");
+  await expect(restore(damaged)).rejects.toThrow(/no reachable peer has an intact snapshot.*-c\.db$/);
+  accessKey = "revoked";
+  await expect(restore(snapshot)).rejects.toThrow(/InvalidAccessKeyId.*nothing was changed$/);
+  expect(etcd.of("peer-1").etcd.events).toEqual(["start etcd"]);
+  accessKey = minio.accessKey;
 
-    await Promise.all(["peer-2", "peer-3"].map((name) => etcd.of(name).wipe()));
-    const { result } = await restore(snapshot, "peer-3");
-    for (const { name } of etcd.peers) expect(await etcd.read(name)).toEqual({ a: "right" });
-    expect(await paths("wp")).toEqual(KEPT);
-    await expectMoved(result.movedLog!.folder);
-  },
-);
+  await Promise.all(["peer-2", "peer-3"].map((name) => etcd.of(name).wipe()));
+  const { result } = await restore(snapshot, "peer-3");
+  for (const { name } of etcd.peers) expect(await etcd.read(name)).toEqual({ a: "right" });
+  expect(await paths("wp")).toEqual(KEPT);
+  await expectMoved(result.movedLog!.folder);
+});
 
-rare(
-  "a rescue from a member that lags moves segments, too, and can be repeated after it has restored quorum",
-  async () => {
-    await start("red");
-    // A graceful stop commits what the member has applied.
-    await etcd.serves(["peer-3"]);
-    await etcd.of("peer-3").etcd.stop("etcd");
-    await etcd.serves(["peer-1"]);
-    await writeMore();
-    await Promise.all(["peer-1", "peer-2"].map((name) => etcd.of(name).wipe()));
-    const starts = watchStarts();
-    const reform = () => finished(etcd.of("peer-2").client.rescue.reform({ cluster }));
+test("[long] a rescue from a member that lags moves segments, too, and can be repeated after it has restored quorum", async () => {
+  await start("red");
+  // A graceful stop commits what the member has applied.
+  await etcd.serves(["peer-3"]);
+  await etcd.of("peer-3").etcd.stop("etcd");
+  await etcd.serves(["peer-1"]);
+  await writeMore();
+  await Promise.all(["peer-1", "peer-2"].map((name) => etcd.of(name).wipe()));
+  const starts = watchStarts();
+  const reform = () => finished(etcd.of("peer-2").client.rescue.reform({ cluster }));
 
-    const repair = revokeKeyMidway();
-    await expect(reform()).rejects.toThrow(/Milvus stays stopped/);
-    repair();
-    // A run that fails early undoes its own steps, but must not start Milvus either.
-    const peer = etcd.of("peer-1");
-    const { run } = peer;
-    peer.run = async (program) =>
-      program.command.includes("restore") ? { exitCode: 1, stdout: "", stderr: "disk full" } : run(program);
-    await expect(reform()).rejects.toThrow(/prepare failed: peer-1: .*disk full/);
-    expect(starts).toEqual([]);
-    peer.run = run;
+  const repair = revokeKeyMidway();
+  await expect(reform()).rejects.toThrow(/Milvus stays stopped/);
+  repair();
+  // A run that fails early undoes its own steps, but must not start Milvus either.
+  const peer = etcd.of("peer-1");
+  const { run } = peer;
+  peer.run = async (program) =>
+    program.command.includes("restore") ? { exitCode: 1, stdout: "", stderr: "disk full" } : run(program);
+  await expect(reform()).rejects.toThrow(/prepare failed: peer-1: .*disk full/);
+  expect(starts).toEqual([]);
+  peer.run = run;
 
-    const { result } = await reform();
-    expect(starts).toEqual([KEPT, KEPT, KEPT]);
-    expect(await etcd.read("peer-1")).toEqual({ a: "right" });
-    await expectMoved(result.movedLog!.folder);
-  },
-);
+  const { result } = await reform();
+  expect(starts).toEqual([KEPT, KEPT, KEPT]);
+  expect(await etcd.read("peer-1")).toEqual({ a: "right" });
+  await expectMoved(result.movedLog!.folder);
+});
 
-rare("stops Milvus on a peer without etcd, too, and takes the snapshot from it", async () => {
+test("[long] stops Milvus on a peer without etcd, too, and takes the snapshot from it", async () => {
   await start("yellow", 6);
   const snapshot = await etcd.snapshotOn("peer-6");
   await writeMore();

@@ -1,8 +1,11 @@
+import { readFileSync } from "node:fs";
 import type { Vm } from "../../lab";
-import { run, tryRun } from "../../lab/run";
+import { run } from "../../lab/run";
 
 const EVERY_MS = 50;
 const RESUME_MS = 1_000;
+/** linux/if.h */
+const IFF_NOARP = 0x80;
 
 /** Checks several times a second which VMs have an address. It asks their kernels, so this also works if a VM is disconnected. A paused VM is not on the network, and gets a second after it resumes. */
 export class AddressWatch {
@@ -37,23 +40,33 @@ export class AddressWatch {
     const doubles = this.seen.filter(({ holders }) => holders.length > 1);
     return {
       longestVacancyMs,
-      doubles: doubles.map(({ holders }) => holders.join()),
+      doubles: doubles.map(({ at, holders }) => `${holders.join()} at ${new Date(at).toISOString()}`),
       holders: [...new Set(this.seen.map(({ holders }) => holders.join()))],
     };
   }
 
   private async watch(): Promise<void> {
     while (!this.stopping) {
-      const holders = await Promise.all([...this.pids].map((vm) => this.holds(vm)));
+      const holders = [...this.pids].map((vm) => this.holds(vm));
       this.seen.push({ at: Date.now(), holders: holders.flat() });
       await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
     }
   }
 
-  private async holds([name, pid]: [string, string]): Promise<string[]> {
-    const { stdout } = await tryRun("nsenter", ["--target", pid, "--net", "ip", "address", "show", "eth0"]);
-    if (stdout.includes("NOARP")) this.pausedAt.set(name, Date.now());
+  /** Starts no process: that would starve the VMs, and see them at different moments, so that a handover could look like a duplicate. */
+  private holds([name, pid]: [string, string]): string[] {
+    const flags = Number(readOf(pid, "root/sys/class/net/eth0/flags"));
+    if (flags & IFF_NOARP) this.pausedAt.set(name, Date.now());
     if (Date.now() - (this.pausedAt.get(name) ?? 0) < RESUME_MS) return [];
-    return stdout.includes(` ${this.address}/`) ? [name] : [];
+    return readOf(pid, "net/fib_trie").includes(`|-- ${this.address}\n`) ? [name] : [];
+  }
+}
+
+/** Empty if the VM is off. */
+function readOf(pid: string, file: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${file}`, "utf8");
+  } catch {
+    return "";
   }
 }

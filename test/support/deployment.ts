@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from "node:child_process";
-import { copyFileSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
 import {
@@ -46,6 +46,9 @@ const folderOf = (name: string): string => join(ROOT, ".cache/test", name);
 
 /** A cluster that the real terraform, or OpenTofu, deploys from its own folder. */
 export class Deployment {
+  /** What every variation starts from. */
+  defaults: Variation = {};
+
   private constructor(
     readonly name: string,
     private readonly centre: DataCentre,
@@ -80,6 +83,19 @@ export class Deployment {
     return join(this.root, "terraform.tfstate");
   }
 
+  /** Whether the last apply has succeeded, with the configuration that is synthesised now. */
+  get isApplied(): boolean {
+    return existsSync(this.appliedFile) && readFileSync(this.appliedFile, "utf8") === this.configuration;
+  }
+
+  private get appliedFile(): string {
+    return join(this.root, "applied.json");
+  }
+
+  private get configuration(): string {
+    return readFileSync(join(this.folder, "cdk.tf.json"), "utf8");
+  }
+
   /** Attributes of the only resource of a type, from the state. */
   attributes(type: string): Record<string, unknown> {
     const state = JSON.parse(readFileSync(this.stateFile, "utf8")) as {
@@ -93,7 +109,8 @@ export class Deployment {
     const app = new App({ outdir: this.root, skipValidation: false });
     const stack = new TerraformStack(app, this.name);
     stack.addOverride("terraform.backend", { local: { path: this.stateFile } });
-    this.compose(stack, variation);
+    const cluster = { ...this.defaults.cluster, ...variation.cluster };
+    this.compose(stack, { ...this.defaults, ...variation, cluster });
     app.synth();
     await this.must("init", "-input=false", "-no-color");
   }
@@ -102,8 +119,10 @@ export class Deployment {
     return this.terraform("plan", "-input=false", "-no-color", ...args);
   }
 
-  apply(...args: string[]): Promise<Outcome> {
-    return this.terraform("apply", "-input=false", "-no-color", "-auto-approve", ...args);
+  async apply(...args: string[]): Promise<Outcome> {
+    const outcome = await this.terraform("apply", "-input=false", "-no-color", "-auto-approve", ...args);
+    if (outcome.code === 0) writeFileSync(this.appliedFile, this.configuration);
+    return outcome;
   }
 
   destroy(): Promise<Outcome> {
@@ -116,6 +135,7 @@ export class Deployment {
 
   /** A running terraform, for tests that interrupt it. Killing its process group also kills the provider. */
   start(...args: string[]): { child: ChildProcess; outcome: Promise<Outcome>; output: () => string } {
+    if (args[0] === "apply") rmSync(this.appliedFile, { force: true });
     const child = spawn(this.program, args, {
       cwd: this.folder,
       env: { ...process.env, ...this.centre.env },

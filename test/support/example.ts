@@ -37,15 +37,7 @@ export class Example {
 
   /** From now on, the program uses the package of this checkout, like after `npm install` of its version. */
   install(checkout: string): void {
-    const home = dirname(this.folder);
-    const modules = join(home, "node_modules");
-    rmSync(modules, { recursive: true, force: true });
-    mkdirSync(modules);
-    symlinkSync(checkout, join(modules, "cdktf-milvus-onprem"));
-    for (const name of [".bin", "cdktf", "constructs"])
-      symlinkSync(join(checkout, "node_modules", name), join(modules, name));
-    // Without these, the configuration of the checkout around this folder would apply.
-    for (const file of ["package.json", "tsconfig.json"]) writeFileSync(join(home, file), "{}");
+    linkPackage(dirname(this.folder), checkout);
   }
 
   /** Replaces a text in the program, which must be there. */
@@ -106,6 +98,18 @@ export class Example {
   private within(cwd: string): RunOptions {
     return { cwd, env: this.env, timeoutMs: 12 * 60_000 };
   }
+}
+
+/** Lets the programs below `home` use the built package of a checkout. */
+export function linkPackage(home: string, checkout: string): void {
+  const modules = join(home, "node_modules");
+  rmSync(modules, { recursive: true, force: true });
+  mkdirSync(modules);
+  symlinkSync(checkout, join(modules, "cdktf-milvus-onprem"));
+  for (const name of [".bin", "cdktf", "constructs"])
+    symlinkSync(join(checkout, "node_modules", name), join(modules, name));
+  // Without these, the configuration of the checkout around this folder would apply.
+  for (const file of ["package.json", "tsconfig.json"]) writeFileSync(join(home, file), "{}");
 }
 
 function outcome({ code, stdout, stderr }: RunResult): Outcome {

@@ -1,10 +1,7 @@
 import type { Lab, Vm } from "../../lab";
 import { onPeer, rootPassword, untilHealthy } from "./peers";
 import { Probe } from "./probe";
-import { type SharedCluster, sharedCluster, virtualIpOf } from "./shared-cluster";
-
-export const withVirtualIp = (milvus?: "2.3.5"): Promise<SharedCluster> =>
-  sharedCluster((lab) => ({ virtualIp: `${virtualIpOf(lab)}/24` }), milvus);
+import { type SharedCluster, virtualIpOf } from "./shared-cluster";
 
 /** Clients of the virtual IP, and of some VMs' load balancers. */
 export async function clientsOf({ lab, deployment }: SharedCluster, vms: readonly Vm[]): Promise<Probe> {

@@ -1,5 +1,9 @@
 import type { Lab, Vm } from "../../lab";
+import { DaemonClient } from "../../lib/api/client";
+import { connectTcp } from "../../lib/api/peers";
 import type { StatusReply } from "../../lib/api/wire";
+import { CA_CERT, PEER_CERT, PEER_KEY } from "../../lib/cluster/paths";
+import { whyUnsafe } from "../../lib/daemon/status/disruption";
 import type { Deployment } from "./deployment";
 import { eventually } from "./eventually";
 
@@ -22,19 +26,40 @@ export async function alertsOn(lab: Lab, number: number, word: string): Promise<
 }
 
 /** Output of `milvus-onprem status` on a VM. "degraded" is not an error. */
-export async function statusOf(lab: Lab, vm: Vm): Promise<StatusReply> {
+export async function statusFromCli(lab: Lab, vm: Vm): Promise<StatusReply> {
   const { stdout, stderr } = await lab.exec(vm, "milvus-onprem status --output json", { timeoutMs: 30_000 });
   if (!stdout.trim().startsWith("{")) throw new Error(`no status from ${vm.name}: ${stdout}${stderr}`);
   return JSON.parse(stdout) as StatusReply;
 }
 
-/** Between two status checks. Each one takes CPU time that the cluster needs to recover. */
-export const STATUS_PAUSE_MS = 3_000;
+const clients = new WeakMap<Vm, DaemonClient>();
 
-/** Waits until a VM reports that the cluster is healthy. */
+/** Over HTTP, because each start of the CLI takes a CPU second from the cluster. The CLI is for a VM that a fault has disconnected. */
+export async function statusOf(lab: Lab, vm: Vm): Promise<StatusReply> {
+  try {
+    if (!clients.has(vm)) clients.set(vm, await clientOf(lab, vm));
+    return await clients.get(vm)!.status();
+  } catch {
+    clients.delete(vm);
+    return statusFromCli(lab, vm);
+  }
+}
+
+async function clientOf(lab: Lab, { index, address }: Vm): Promise<DaemonClient> {
+  const read = (file: string): Promise<string> => onPeer(lab, index, `cat ${file}`);
+  const [caPem, cert, key] = await Promise.all([read(CA_CERT), read(PEER_CERT), read(PEER_KEY)]);
+  const connect = () => connectTcp(address, 19500, 1_000);
+  return new DaemonClient({ caPem, servername: address, cert, key, connect });
+}
+
+/** Waits until a VM reports that it is safe to disrupt the cluster. */
 export function untilHealthy(lab: Lab, vm: Vm, withinMs = 300_000): Promise<void> {
-  const healthy = async (): Promise<boolean> => (await statusOf(lab, vm)).health === "ok";
-  return eventually("a healthy cluster", withinMs, healthy, STATUS_PAUSE_MS);
+  const isSafe = async (): Promise<boolean> => {
+    const reason = whyUnsafe(await statusOf(lab, vm));
+    if (reason !== undefined) throw new Error(reason);
+    return true;
+  };
+  return eventually("a healthy cluster", withinMs, isSafe, 1_000);
 }
 
 /** Names of etcd's members, as etcd reports them. Those without a vote are marked. */

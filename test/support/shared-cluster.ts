@@ -1,4 +1,5 @@
-import { Lab, type LabOptions } from "../../lab";
+import { Lab } from "../../lab";
+import { findNetwork } from "../../lab/network";
 import { selectedMilvus } from "../../lab/selected-milvus";
 import { dataCentre, selectionOf } from "../../tools/data-centre";
 import { Deployment, type Variation } from "./deployment";
@@ -10,41 +11,35 @@ export interface SharedCluster {
   readonly deployment: Deployment;
 }
 
-type Wanted = Variation | ((lab: Lab) => Variation);
-
 /** A free address in the lab's network. */
 export const virtualIpOf = (lab: Lab): string => lab.host.address.replace(/\d+$/, "10");
 
+/** A setting that the cluster doesn't use, with a value that nothing else contains. */
+export const SECRET_SETTING = { "proxy.accessLog.formatters.base.format": "sesame-6f1c0d" };
+
 /**
- * A healthy cluster of three peers: the one that the last test file has left if it can be made healthy again, otherwise a new one. `milvus`
- * is for tests that depend on that version: they ignore MILVUS_ONPREM_LAB_MILVUS.
+ * A healthy cluster of three peers with a virtual IP: the one that the last test file has left, if there is one. `milvus` is for tests that
+ * depend on that version: they ignore MILVUS_ONPREM_LAB_MILVUS.
  */
-export async function sharedCluster(variation?: Wanted, milvus?: "2.3.5"): Promise<SharedCluster> {
-  const options = { name: SHARED, milvus: milvus && [milvus] };
-  const version = milvus ? undefined : selectedMilvus()?.version;
-  const reused = async (): Promise<SharedCluster> => {
-    await Lab.attach(SHARED);
-    if (selectionOf(SHARED) !== version) throw new Error("the last one runs another Milvus");
-    return deployed(Deployment.open, options, variation);
-  };
-  const found = await reused().catch((error: Error) =>
-    console.log(`a new cluster is needed: ${error.message}`),
-  );
-  if (found) return found;
-  await Lab.remove(SHARED);
-  return deployed(Deployment.create, options, variation);
+export async function sharedCluster(variation?: Variation, milvus?: "2.3.5"): Promise<SharedCluster> {
+  const { lab, deployment } = await sharedVms(milvus);
+  await deployment.synth(variation);
+  if (!deployment.isApplied) {
+    const { code, output } = await deployment.apply();
+    if (code !== 0) throw new Error(`can't apply the shared cluster:\n${output}`);
+  }
+  await untilHealthy(lab, lab.vm(1));
+  return { lab, deployment };
 }
 
-async function deployed(
-  deploymentOf: typeof Deployment.open,
-  options: LabOptions,
-  variation?: Wanted,
-): Promise<SharedCluster> {
-  const centre = await dataCentre(options);
+/** The same, but applies nothing. */
+export async function sharedVms(milvus?: "2.3.5"): Promise<SharedCluster> {
+  const version = milvus ? undefined : selectedMilvus()?.version;
+  const isReusable = (await findNetwork(SHARED)) !== undefined && selectionOf(SHARED) === version;
+  if (!isReusable) await Lab.remove(SHARED);
+  const centre = await dataCentre({ name: SHARED, milvus: milvus && [milvus] });
   const { lab } = centre;
-  const deployment = deploymentOf(SHARED, centre);
-  await deployment.synth(typeof variation === "function" ? variation(lab) : variation);
-  await deployment.must("apply", "-input=false", "-no-color", "-auto-approve");
-  await untilHealthy(lab, lab.vm(1));
+  const deployment = isReusable ? Deployment.open(SHARED, centre) : Deployment.create(SHARED, centre);
+  deployment.defaults = { virtualIp: `${virtualIpOf(lab)}/24`, cluster: { secretConfig: SECRET_SETTING } };
   return { lab, deployment };
 }

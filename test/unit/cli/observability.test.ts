@@ -1,4 +1,4 @@
-/** With a context. test/lab/observability.test.ts has these commands over SSH. */
+/** With a context. test/cluster/40-observability.test.ts has these commands over SSH. */
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { strFromU8, unzipSync } from "fflate";

@@ -1,4 +1,4 @@
-/** docs/concepts/security.md says what each credential opens; test/lab/access.test.ts tries it on a cluster. */
+/** docs/concepts/security.md says what each credential opens; test/cluster/80-access.test.ts tries it on a cluster. */
 import type { Route } from "../../../lib/daemon/api/route";
 import { withDocs } from "../../../lib/daemon/api/routes/docs";
 import { accessTable, isOpen } from "../../support/access-table";

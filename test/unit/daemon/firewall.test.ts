@@ -8,7 +8,7 @@ import { Rules } from "../supervisor/support";
 const security = { internalPorts: "closed" } as const;
 const CLOSED = spec({ security });
 
-/** A peer with a fake nft and a fake clock. test/lab/firewall.test.ts uses the real nft. */
+/** A peer with a fake nft and a fake clock. test/cluster/70-firewall.test.ts uses the real nft. */
 function peer(...specs: ClusterSpec[]) {
   const host = {
     table: "",

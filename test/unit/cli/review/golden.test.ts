@@ -4,7 +4,7 @@ import { Terminal } from "../terminal";
 import { PLANS } from "./support";
 
 /**
- * Reviews of plans that the real terraform has made (test/provider/review.test.ts). After an intended change, update them with
+ * Reviews of plans that the real terraform has made (test/provider/review.long.test.ts). After an intended change, update them with
  * `GOLDEN=update npx jest test/unit/cli/review/golden`, and check their diff.
  */
 const GOLDEN = join(__dirname, "golden");
