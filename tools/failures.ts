@@ -10,7 +10,10 @@ export interface JestReport {
   readonly numRuntimeErrorTestSuites: number;
   readonly testResults: readonly {
     readonly name: string;
-    /** Why the file couldn't run. */
+    readonly status: string;
+    readonly startTime: number;
+    readonly endTime: number;
+    /** Why the file couldn't run, or why its `afterAll` failed. */
     readonly message: string;
     readonly assertionResults: readonly {
       readonly status: string;
@@ -25,12 +28,11 @@ const LINES = 12;
 
 /** Failed tests with the start of their messages, for the end of a long log. */
 export function failuresIn({ testResults }: JestReport): string[] {
-  return testResults.flatMap(({ name, message, assertionResults }) => {
+  return testResults.flatMap(({ name, status, message, assertionResults }) => {
     const file = relative(ROOT, name);
-    if (assertionResults.length === 0 && message) return [describe(file, message)];
-    return assertionResults
-      .filter(({ status }) => status === "failed")
-      .map((test) => describe(`${file}: ${test.fullName}`, test.failureMessages.join("\n")));
+    const failed = assertionResults.filter((test) => test.status === "failed");
+    if (failed.length === 0 && status === "failed") return [describe(file, message)];
+    return failed.map((test) => describe(`${file}: ${test.fullName}`, test.failureMessages.join("\n")));
   });
 }
 

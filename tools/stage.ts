@@ -1,7 +1,7 @@
 /** Prints each stage, and how long it took. */
 const started = Date.now();
 
-const clock = (ms: number): string => {
+export const clock = (ms: number): string => {
   const s = Math.round(ms / 1000);
   return `${String(Math.floor(s / 60)).padStart(2, "0")}:${String(s % 60).padStart(2, "0")}`;
 };

@@ -3,7 +3,7 @@ terraform {
   required_providers {
     milvus = {
       source  = "milvus-onprem.internal/milvus-onprem/milvus"
-      version = "0.3.0"
+      version = "0.4.0"
     }
   }
 }
@@ -28,7 +28,7 @@ resource "milvus_peer" "vm" {
   name         = each.key
   address      = each.value.address
   ssh          = local.ssh
-  daemon_image = "milvus-onprem:0.3.0"
+  daemon_image = "milvus-onprem:0.4.0"
 
   cluster_id  = milvus_credentials.vectors.id
   ca_cert_pem = milvus_credentials.vectors.ca_cert_pem

@@ -5,7 +5,7 @@ import { onPeer, rootPassword, statusFromCli, statusOf, untilHealthy } from "../
 import { eventually } from "../support/eventually";
 import { mc } from "../support/mc";
 import { Probe } from "../support/probe";
-import { pymilvus } from "../support/pymilvus";
+import { pymilvus, pythonWithPymilvus } from "../support/pymilvus";
 import { SECRET_SETTING, sharedVms } from "../support/shared-cluster";
 import { SHARED } from "../support/shared-lab";
 
@@ -73,7 +73,9 @@ describe("the components' own tools", () => {
 
   test("a pymilvus program inserts and finds vectors through all load balancers", async () => {
     const password = await rootPassword(deployment);
-    for (const endpoint of endpoints()) expect(await pymilvus(endpoint, password)).toContain("found 5 of 5");
+    await pythonWithPymilvus();
+    const outputs = await Promise.all(endpoints().map((endpoint) => pymilvus(endpoint, password)));
+    for (const output of outputs) expect(output).toContain("found 5 of 5");
   });
 
   test("the daemons ignore and report what somebody else writes into their records in etcd", async () => {

@@ -6,6 +6,7 @@ import { tryConnect } from "../../lib/daemon/supervisor/network/connect";
 import { dataCentre } from "../../tools/data-centre";
 import { ROOT } from "../../tools/exec";
 import { DELETE_TABLES } from "../support/accidents";
+import { AddressWatch } from "../support/address-watch";
 import { restarted, startedAt } from "../support/changes";
 import { eventually } from "../support/eventually";
 import { addToInventory, Example } from "../support/example";
@@ -97,9 +98,12 @@ if (!isThere)
   async function applied(): Promise<void> {
     await clients.settled(10, 120_000);
     clients.forget();
+    const watch = await AddressWatch.start(virtualIpOf(lab), lab.vms);
     const began = Date.now();
     expect((await example.deploy()).output).toContain("Apply complete!");
     await clients.settled(20, 120_000);
+    const { longestVacancyMs, holders } = await watch.stop();
+    console.log(`the virtual IP was on [${holders.join("], [")}], and unassigned for ${longestVacancyMs} ms`);
     console.log(`${clients.noticed()}\n${clients.commonErrors(began)}`);
     expect(Math.max(clients.longestGapMs("read"), clients.longestGapMs("write"))).toBeLessThan(
       LONGEST_GAP_MS,

@@ -24,7 +24,7 @@ let servers: [StandaloneMilvus, MilvusLite];
 let milvus: Engine;
 let lite: Engine;
 beforeAll(async () => {
-  servers = await Promise.all([StandaloneMilvus.start(), MilvusLite.start()]);
+  servers = await Promise.all([StandaloneMilvus.shared(), MilvusLite.start()]);
   [milvus, lite] = [await Engine.on(servers[0]), await Engine.on(servers[1])];
 });
 afterAll(async () => {

@@ -12,7 +12,7 @@ import { eventually } from "../support/eventually";
 import { Films } from "../support/films";
 import { PASSWORD, StandaloneMilvus } from "../support/standalone-milvus";
 import { MemoryLog, temporaryDir } from "../unit/daemon/support";
-import { Peers, TestJob } from "../unit/jobs/peers-support";
+import { Peers, TestJob } from "../integration/jobs/peers-support";
 import { Rules } from "../unit/supervisor/support";
 
 jest.setTimeout(10 * 60_000);

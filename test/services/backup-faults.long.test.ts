@@ -13,7 +13,7 @@ import type { MinioPools } from "../support/minio-pools";
 import { PASSWORD, StandaloneMilvus } from "../support/standalone-milvus";
 import { BUCKET, KEYS, specWithTarget, targetMinio } from "../support/target-minio";
 import { temporaryDir } from "../unit/daemon/support";
-import { Peers, TestJob } from "../unit/jobs/peers-support";
+import { Peers, TestJob } from "../integration/jobs/peers-support";
 
 jest.setTimeout(5 * 60_000);
 

@@ -14,7 +14,7 @@ const EMPTY_ROWS = 1_000;
 let worker: RealWorker;
 let app: Engine;
 beforeAll(async () => {
-  worker = await RealWorker.start({ encrypted: true });
+  worker = await RealWorker.start({ shared: true, encrypted: true });
   app = await Engine.on(worker.milvus);
   app.client.timeout = 60_000;
   await app.create("small", [ID, VECTOR], rows(100));

@@ -22,7 +22,7 @@ import { milvusBackupFiles } from "../../lib/render/milvus-backup";
 import { eventually } from "../support/eventually";
 import { LocalMinio } from "../support/local-minio";
 import { peers, spec as specOf } from "../unit/cluster/fixture";
-import { MilvusWithCollections } from "../unit/jobs/physical-backups-support";
+import { MilvusWithCollections } from "../integration/jobs/physical-backups-support";
 import { SECRETS } from "../unit/render/fixture";
 
 jest.setTimeout(10 * 60_000);

@@ -77,7 +77,7 @@ let peer: ObjectsPeer;
 const passwords = new Set([GIVEN]);
 
 beforeAll(async () => {
-  milvus = await StandaloneMilvus.start();
+  milvus = await StandaloneMilvus.shared();
   [root, peer] = await Promise.all([milvus.open(), new ObjectsPeer(milvus.address, PASSWORD).start(VERSION)]);
   await root.useDatabase({ db_name: "search" });
 });

@@ -12,8 +12,7 @@ import random, sys
 from pymilvus import connections, utility, Collection, CollectionSchema, FieldSchema, DataType
 host, port = sys.argv[1].rsplit(":", 1)
 connections.connect(host=host, port=port, user="root", password=sys.stdin.read(), timeout=10)
-name = "pymilvus_check"
-if utility.has_collection(name): utility.drop_collection(name)
+name = f"pymilvus_check_{random.getrandbits(32)}"
 schema = CollectionSchema([FieldSchema("id", DataType.INT64, is_primary=True), FieldSchema("v", DataType.FLOAT_VECTOR, dim=8)])
 c = Collection(name, schema, consistency_level="Strong")
 rows = [[random.random() for _ in range(8)] for _ in range(200)]
@@ -40,6 +39,6 @@ export async function pythonWithPymilvus(): Promise<string> {
 
 async function install(python: string): Promise<void> {
   await run("python3", ["-m", "venv", VENV]);
-  await run(python, ["-m", "pip", "install", "--quiet", ...PACKAGES], { timeoutMs: 600_000 });
+  await run(python, ["-m", "pip", "install", "--quiet", "--no-compile", ...PACKAGES], { timeoutMs: 600_000 });
   await run("touch", [join(VENV, "ready")]);
 }

@@ -26,8 +26,8 @@ export async function release(commit: string): Promise<string> {
   await run("git", ["archive", "--output", archive, commit], { cwd: ROOT });
   const install = { cwd: fresh, timeoutMs: 20 * 60_000 };
   await run("tar", ["xf", archive], install);
-  // "npm ci" fails if packages of other platforms are missing: see lab/bootstrap.sh.
-  await run("bash", ["-c", "npm ci --loglevel=error || npm install --no-save --loglevel=error"], install);
+  // "npm ci" fails if packages of other platforms are missing: see tools/install.js.
+  await run("bash", ["-c", "npm ci --ignore-scripts || npm install --no-save --ignore-scripts"], install);
   await run("npm", ["run", "build"], install);
   renameSync(fresh, folder);
   return folder;

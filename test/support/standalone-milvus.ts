@@ -1,15 +1,18 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { randomUUID } from "node:crypto";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { ClientConfig, MilvusClient } from "@zilliz/milvus2-sdk-node";
 import { buildAll, imageOf } from "../../lab/build";
 import { recipe } from "../../lab/images/catalogue";
+import { CACHE } from "../../lab/paths";
 import { docker, tryRun } from "../../lab/run";
 import type { MilvusAccess } from "../../lib/backups/portable/context";
 import { connectMilvus, type ClientLimits } from "../../lib/milvus/client";
 import { createCa, issuePeerCert } from "../../lib/pki";
 import { eventually } from "./eventually";
 import { freePort } from "./free-port";
+import { SHARED_MILVUS } from "./shared-lab";
+import { wipe } from "./wipe-milvus";
 
 const MILVUS = recipe("milvus-2.3.5");
 export const PASSWORD = "Milvus";
@@ -37,20 +40,32 @@ const ETCD =
 export class StandaloneMilvus implements MilvusAccess {
   private constructor(
     private readonly name: string,
-    private readonly dir: string,
     readonly address: string,
     readonly tls: ClientConfig["tls"],
   ) {}
 
+  /** The server that test files use one after the other, without their data. It keeps running. */
+  static async shared(): Promise<StandaloneMilvus> {
+    const { code, stdout } = await tryRun("docker", ["port", SHARED_MILVUS, "19530"]);
+    if (code !== 0) {
+      await tryRun("docker", ["rm", "-f", "-v", SHARED_MILVUS]);
+      return StandaloneMilvus.start({ name: SHARED_MILVUS });
+    }
+    const milvus = new StandaloneMilvus(SHARED_MILVUS, stdout.trim(), undefined);
+    await wipe(milvus);
+    return milvus;
+  }
+
   /** `tlsMode`: 1 is TLS, 2 is mutual TLS. */
-  static async start({ tlsMode = 0 } = {}): Promise<StandaloneMilvus> {
+  static async start({ tlsMode = 0, name = `standalone-milvus-${randomUUID()}` } = {}): Promise<StandaloneMilvus> {
     await buildAll([MILVUS]);
-    const dir = await mkdtemp(join(tmpdir(), "milvus-onprem-standalone-"));
+    const dir = join(CACHE, name);
+    await mkdir(dir, { recursive: true, mode: 0o700 });
     const tls = tlsMode === 0 ? undefined : await writeCertificates(dir);
     await writeFile(join(dir, "milvus.yaml"), config(tlsMode));
     await writeFile(join(dir, "etcd.yaml"), ETCD);
     const port = await freePort();
-    const milvus = new StandaloneMilvus(`standalone-milvus-${port}`, dir, `127.0.0.1:${port}`, tls);
+    const milvus = new StandaloneMilvus(name, `127.0.0.1:${port}`, tls);
     const mount = (file: string): string[] => ["-v", `${join(dir, file)}:/milvus/configs/${file}:ro`];
     await docker(
       ...["run", "-d", "--name", milvus.name, "-p", `${milvus.address}:19530`],
@@ -61,7 +76,7 @@ export class StandaloneMilvus implements MilvusAccess {
     try {
       await eventually("root can log in to Milvus", 60_000, () => milvus.letsRootIn());
     } catch (error) {
-      await milvus.stop();
+      await milvus.remove();
       throw error;
     }
     return milvus;
@@ -74,9 +89,14 @@ export class StandaloneMilvus implements MilvusAccess {
     );
   }
 
+  /** Only empties the shared server. */
   async stop(): Promise<void> {
+    await (this.name === SHARED_MILVUS ? wipe(this) : this.remove());
+  }
+
+  private async remove(): Promise<void> {
     await tryRun("docker", ["rm", "-f", "-v", this.name]);
-    await rm(this.dir, { recursive: true, force: true });
+    await rm(join(CACHE, this.name), { recursive: true, force: true });
   }
 
   private async letsRootIn(): Promise<boolean> {

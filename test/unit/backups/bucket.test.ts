@@ -8,6 +8,7 @@ import { s3Client } from "../../../lib/backups/s3-client";
 import { removeLeftovers, BackupCatalog } from "../../../lib/backups/catalog";
 import { NotThere } from "../../../lib/backups/target";
 import { eventually } from "../../support/eventually";
+import { onFakeClock } from "../../support/fake-time";
 import { FaultyStore } from "../../support/faulty-store";
 import { Random } from "../../support/random";
 import { S3StandIn } from "../../support/s3-standin";
@@ -16,6 +17,7 @@ const SEED = Number(process.env.SEED ?? 20_260_101);
 const MIB = 1 << 20;
 const signal = new AbortController().signal;
 
+jest.mock("node:timers/promises", () => jest.requireActual("../../support/fakeable-sleep"));
 jest.setTimeout(60_000);
 
 let store: S3StandIn;
@@ -80,10 +82,9 @@ test("gives up writing to a store that stays busy, and reports the store's reaso
   const to = { host: "127.0.0.1", port: store.port };
   const faulty = await FaultyStore.start({ store: to, random: new Random(SEED), rate: 0, slowMs: 0 });
   faulty.only = "busy";
-  const begun = performance.now();
-  const put = targetAt(faulty.port, 2_000).put("one/file", content(new Random(1), 10), signal);
+  const { result: put, ms } = await onFakeClock(() => targetAt(faulty.port, 2_000).put("one/file", content(new Random(1), 10), signal));
   await expect(put).rejects.toThrow("the bucket: write one/file: SlowDown: Please try again.");
-  expect(performance.now() - begun).toBeLessThan(4_000);
+  expect(ms).toBeLessThan(4_000);
   expect(faulty.counts.busy).toBeGreaterThan(2);
   await faulty.stop();
 });
@@ -133,10 +134,9 @@ test("cancelling the job also ends a request that has no answer", async () => {
   const stop = new AbortController();
   const put = targetAt(faulty.port).put("one/file", content(new Random(1), 10), stop.signal);
   await eventually("it is under way", 5_000, async () => faulty.counts.slow > 0, 10);
-  const begun = performance.now();
   stop.abort(new Error("cancelled"));
-  await expect(put).rejects.toThrow("cancelled");
-  expect(performance.now() - begun).toBeLessThan(1_000);
+  const nextTurn = new Promise((resolve) => setImmediate(resolve, "still waiting"));
+  await expect(Promise.race([put, nextTurn])).rejects.toThrow("cancelled");
   await faulty.stop();
 });
 

@@ -14,7 +14,7 @@ import { type BackupTarget, once } from "../../../lib/backups/target";
 import { backupList, backupReply } from "../../../lib/api/schemas/backups";
 import type { Json } from "../../../lib/daemon/api/openapi";
 import fc from "../../support/property";
-import { valueOf, WORDS } from "../daemon/fuzz/values";
+import { valueOf, WORDS } from "../../integration/daemon/fuzz/values";
 
 const EACH = 1_000;
 const signal = new AbortController().signal;

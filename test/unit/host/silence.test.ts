@@ -1,6 +1,7 @@
 /** A VM or a jump host loses power or its network: connections stay open, but nothing answers. */
 import { Host, type HostError, type SshOptions } from "../../../lib/host";
 import { fakeSeconds } from "../../support/fake-seconds";
+import { onFakeClock } from "../../support/fake-time";
 import { Link } from "../../support/link";
 import { ED25519, startServer, type TestServerOptions } from "./ssh-server";
 import { failure } from "./support";
@@ -47,11 +48,13 @@ test.each(["the VM", "its jump host"])("a command fails within 30 s if %s loses 
 });
 
 test("gives up at the deadline if a VM behind a jump host never answers", async () => {
-  const [vm, jump] = [await server(), await server({ forwarding: "silent" })];
-  const began = performance.now();
-  const error = await failure(connect({ ...vm.login, jump: jump.login, timeoutSeconds: 2 }));
-  expect(error.kind).toBe("unreachable");
-  expect(performance.now() - began).toBeLessThan(5_000);
+  let onForward!: () => void;
+  const forwarding = new Promise<void>((resolve) => (onForward = resolve));
+  const [vm, jump] = [await server(), await server({ forwarding: "silent", onForward })];
+  const attempt = () => failure(connect({ ...vm.login, jump: jump.login, timeoutSeconds: 2 }));
+  const { result, ms } = await onFakeClock(attempt, forwarding);
+  expect((await result).kind).toBe("unreachable");
+  expect(ms).toBeLessThan(5_000);
 });
 
 test("stops waiting for a VM behind a jump host when the caller aborts", async () => {

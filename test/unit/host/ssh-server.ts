@@ -32,6 +32,7 @@ export interface TestServerOptions {
   keyboardOnly?: boolean;
   /** "silent": requests are never answered, as if the target had no power. */
   forwarding?: boolean | "silent";
+  onForward?: () => void;
   /** Port on this machine that a forwarded connection leads to; undefined: nothing listens. @default - the requested address */
   route?: (host: string) => number | undefined;
   /** Handles a command instead of the local sh if it returns true. */
@@ -74,6 +75,7 @@ export async function startServer(o: TestServerOptions = {}): Promise<TestServer
         });
       });
       client.on("tcpip", (accept, reject, { destIP, destPort }) => {
+        o.onForward?.();
         if (o.forwarding === false) return reject();
         if (o.forwarding === "silent") return;
         state.forwarded.push(`${destIP}:${destPort}`);

@@ -2,6 +2,7 @@ import * as http2 from "node:http2";
 import * as net from "node:net";
 import type { AddressInfo } from "node:net";
 import { MilvusAdapter } from "../../../lib/milvus/adapter";
+import { onFakeClock } from "../../support/fake-time";
 
 /** A server on this machine's loopback interface, and how many connections it has. */
 class Listener {
@@ -47,8 +48,8 @@ test("closing a session closes its connection, and opens no other", async () => 
 
 test("gives up connecting at the deadline if the server never answers", async () => {
   listener = new Listener(net.createServer());
-  const begin = performance.now();
-  const opening = new MilvusAdapter().session(await listener.address(), "pw", { callMs: 300 });
+  const address = await listener.address();
+  const { result: opening, ms } = await onFakeClock(() => new MilvusAdapter().session(address, "pw", { callMs: 300 }));
   await expect(opening).rejects.toThrow();
-  expect(performance.now() - begin).toBeLessThan(5_000);
+  expect(ms).toBeLessThan(5_000);
 });

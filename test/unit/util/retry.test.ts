@@ -1,4 +1,7 @@
 import { retry } from "../../../lib/util/retry";
+import { onFakeClock } from "../../support/fake-time";
+
+jest.mock("node:timers/promises", () => jest.requireActual("../../support/fakeable-sleep"));
 
 const failing = (): jest.Mock<Promise<string>> => jest.fn().mockRejectedValue(new Error("busy"));
 
@@ -17,11 +20,12 @@ test.each([
 });
 
 test("uses the whole budget, even if the next backoff would end after it", async () => {
-  const [work, start] = [failing(), performance.now()];
-  await expect(retry(work, { initialMs: 3_600_000, maxMs: 3_600_000, budgetMs: 200 })).rejects.toThrow(
+  const work = failing();
+  const { result, ms } = await onFakeClock(() => retry(work, { initialMs: 3_600_000, maxMs: 3_600_000, budgetMs: 200 }));
+await expect(result).rejects.toThrow(
     "busy",
   );
-  expect(performance.now() - start).toBeGreaterThanOrEqual(200);
+  expect(ms).toBe(200);
   expect(work.mock.calls.length).toBeGreaterThan(1);
 });
 
