@@ -5,6 +5,7 @@ import { delimiter, join } from "node:path";
 import { parseArgs } from "node:util";
 import { TOOLS } from "../lab/paths";
 import { pullSelectedMilvus } from "../lab/selected-milvus";
+import { Serial } from "../lib/util/serial";
 import { ROOT, run } from "./exec";
 import { stage } from "./stage";
 import { History } from "./testing/history";
@@ -46,15 +47,22 @@ async function runCommand(command: string): Promise<Result> {
 
 async function runStage(one: Stage): Promise<Result[]> {
   if (one.commands) return Promise.all(one.commands.map(runCommand));
-  const results: Result[] = [];
+  const files = chosenFiles(one);
+  if (!one.queueOf) return [await runFiles(one, files)];
   await one.cleanUp?.();
-  for (const batch of one.isSerial ? chosenFiles(one).map((file) => [file]) : [chosenFiles(one)]) {
-    const result = await jest(one.name, batch, long);
-    for (const file of batch) history?.record(file, result.files.some((r) => r.file === file && r.passed));
-    results.push(result);
-  }
+  const queues: Record<string, Serial> = {};
+  // Long tests measure time and memory, so nothing runs beside them.
+  const queueOf = (file: string): Serial => (queues[long ? "all" : one.queueOf!(file)] ??= new Serial());
+  const results = await Promise.all(files.map((file) => queueOf(file).run(() => runFiles(one, [file]))));
   await one.cleanUp?.();
   return results;
+}
+
+async function runFiles({ name }: Stage, files: readonly string[]): Promise<Result> {
+  const result = await jest(name, files, long);
+  const passed = result.files.filter((one) => one.passed).map(({ file }) => file);
+  for (const file of files) history?.record(file, passed.includes(file));
+  return result;
 }
 
 async function runAll(): Promise<{ results: Result[]; times: StageTime[] }> {
@@ -64,7 +72,11 @@ async function runAll(): Promise<{ results: Result[]; times: StageTime[] }> {
     const began = Date.now();
     const found = await stage(one.name, () => runStage(one));
     results.push(...found);
-    times.push({ name: one.name, ms: Date.now() - began, budgetMs: long ? undefined : one.budgetSeconds * 1000 });
+    times.push({
+      name: one.name,
+      ms: Date.now() - began,
+      budgetMs: long ? undefined : one.budgetSeconds * 1000,
+    });
     if (one.isRequired && found.some((result) => result.failed > 0)) break;
     // Before the first test, because every lab test would fail without it.
     const milvus = one === SETUP && (await pullSelectedMilvus());
@@ -77,7 +89,10 @@ async function runAll(): Promise<{ results: Result[]; times: StageTime[] }> {
 function coverage(): string[] {
   const files = stages.flatMap(matchingFiles);
   if (history) return ["Last passed at:", ...history.report(files)];
-  if (!lab) return ["npm run test:lab adds integration tests, real programs and clusters; it needs root on Debian or Ubuntu."];
+  if (!lab)
+    return [
+      "npm run test:lab adds integration tests, real programs and clusters; it needs root on Debian or Ubuntu.",
+    ];
   return [
     "The Docker engine and the lab's registry keep running: npm run lab -- down --engine stops them.",
     `npm run test:long adds the skipped tests and ${files.filter(isLong).length} long files.`,
@@ -91,7 +106,9 @@ async function main(): Promise<number> {
   const unmatched = patterns.find((pattern) => !files.some((file) => file.includes(pattern)));
   if (files.length === 0 && resume) throw new Error("no file is pending: run it without --resume");
   if (unmatched !== undefined && !resume)
-    throw new Error(`this command runs no file with "${unmatched}" in its path; npm run test:long runs all files`);
+    throw new Error(
+      `this command runs no file with "${unmatched}" in its path; npm run test:long runs all files`,
+    );
   history?.begin(files);
   process.env.PATH = [TOOLS, process.env.PATH].join(delimiter);
   const { results, times } = await runAll();

@@ -265,7 +265,7 @@ describe("a restore", () => {
     expect(warnings).toEqual([]);
   });
 
-  test.each([1, 2])("opens a backup of format %i, and says that it wasn't checked", async (format) => {
+  test.each([1, 2, 3])("opens a backup of format %i, and says if it wasn't checked", async (format) => {
     const fixtures = join(__dirname, "../fixtures/backups");
     const [folder, name] = [join(fixtures, `format-${format}`), `films_${format}`];
     const rename = { films: name };
@@ -277,10 +277,10 @@ describe("a restore", () => {
       ),
       await restoreExport({ address: servers[1].address }, folder, { ...RESTORE, rename }),
     ];
-    const unchecked = expect.stringContaining("completeness not checked");
+    const unchecked = format < 3 ? [expect.stringContaining("completeness not checked")] : [];
     expect(reports.map(({ warnings }) => warnings)).toEqual([
-      [unchecked],
-      [unchecked, expect.stringContaining("this server has no users and roles")],
+      unchecked,
+      [...unchecked, expect.stringContaining("this server has no users and roles")],
     ]);
     const written = rows(100, (id) => ({
       id: String(id),

@@ -76,7 +76,10 @@ async function writeHistory(
 
 const bySerial = (rows: Row[]): Row[] => rows.sort((a, b) => Number(a.n) - Number(b.n));
 
-const SERVERS = { "Milvus 2.3.5": () => (long ? StandaloneMilvus.start() : StandaloneMilvus.shared()), "Milvus Lite": () => MilvusLite.start() };
+const SERVERS = {
+  "Milvus 2.3.5": () => (long ? StandaloneMilvus.start() : StandaloneMilvus.shared()),
+  "Milvus Lite": () => MilvusLite.start(),
+};
 /** Milvus 2.3.5 gets slower with each collection that it has dropped, so each batch of a long run has a new server. */
 const BATCH = 20;
 const batches = Object.entries(SERVERS).flatMap(([name, start]) =>

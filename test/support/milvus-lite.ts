@@ -61,7 +61,7 @@ export class MilvusLite {
 
 async function install(): Promise<void> {
   await run("python3", ["-m", "venv", VENV]);
-  const args = ["-m", "pip", "install", "--quiet", ...PACKAGES];
+  const args = ["-m", "pip", "install", "--quiet", "--no-compile", ...PACKAGES];
   await run(join(VENV, "bin/python"), args, { timeoutMs: 300_000 });
   await run("touch", [join(VENV, "ready")]);
 }

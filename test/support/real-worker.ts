@@ -32,7 +32,10 @@ export class RealWorker {
   static async start({ encrypted = false, shared = false } = {}): Promise<RealWorker> {
     await must(bin("tsx"), ["tools/build.ts"]);
     Object.assign(process.env, DAEMON_ENVIRONMENT, { NODE_OPTIONS: process.env.NODE_OPTIONS ?? "" });
-    const [milvus, minio] = await Promise.all([shared ? StandaloneMilvus.shared() : StandaloneMilvus.start(), targetMinio()]);
+    const [milvus, minio] = await Promise.all([
+      shared ? StandaloneMilvus.shared() : StandaloneMilvus.start(),
+      targetMinio(),
+    ]);
     const { generateX25519Identity } = await import("age-encryption");
     const external = { ...KEYS.external, backupIdentity: await generateX25519Identity() };
     const spec = specWithTarget(minio, "vectors", {}, encrypted ? { encryption: "age" } : {});

@@ -57,7 +57,10 @@ export class StandaloneMilvus implements MilvusAccess {
   }
 
   /** `tlsMode`: 1 is TLS, 2 is mutual TLS. */
-  static async start({ tlsMode = 0, name = `standalone-milvus-${randomUUID()}` } = {}): Promise<StandaloneMilvus> {
+  static async start({
+    tlsMode = 0,
+    name = `standalone-milvus-${randomUUID()}`,
+  } = {}): Promise<StandaloneMilvus> {
     await buildAll([MILVUS]);
     const dir = join(CACHE, name);
     await mkdir(dir, { recursive: true, mode: 0o700 });

@@ -19,7 +19,13 @@ export async function wipe(milvus: MilvusAccess): Promise<void> {
 async function dropRole(client: MilvusClient, roleName: string): Promise<void> {
   const { entities } = await ok(client.listGrants({ roleName, db_name: "*" }));
   for (const { object, object_name: objectName, grantor, db_name } of entities) {
-    const grant = { roleName, object: object.name, objectName, privilegeName: grantor.privilege.name, db_name };
+    const grant = {
+      roleName,
+      object: object.name,
+      objectName,
+      privilegeName: grantor.privilege.name,
+      db_name,
+    };
     await ok(client.revokePrivilege(grant));
   }
   await ok(client.dropRole({ roleName }));

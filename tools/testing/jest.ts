@@ -26,7 +26,9 @@ export async function jest(project: string, files: readonly string[], long: bool
   const env = { MILVUS_ONPREM_LONG: long ? "1" : "" };
   const code = await run(bin("jest"), ["--runTestsByPath", ...files, ...options], { env });
   const result = existsSync(report) ? resultOf(JSON.parse(readFileSync(report, "utf8"))) : undefined;
-  return result && (code === 0 || result.failed > 0) ? result : failed(`${name}: Jest ended with ${code}; its output is above`);
+  return result && (code === 0 || result.failed > 0)
+    ? result
+    : failed(`${name}: Jest ended with ${code}; its output is above`);
 }
 
 function resultOf(report: JestReport): Result {
@@ -36,5 +38,11 @@ function resultOf(report: JestReport): Result {
     ms: endTime - startTime,
     passed: status !== "failed" && assertionResults.some((test) => test.status === "passed"),
   }));
-  return { passed: report.numPassedTests, failed: failures.length, skipped: report.numPendingTests, failures, files };
+  return {
+    passed: report.numPassedTests,
+    failed: failures.length,
+    skipped: report.numPendingTests,
+    failures,
+    files,
+  };
 }

@@ -24,7 +24,12 @@ export interface StageTime {
 
 export const PASSED: Result = { passed: 1, failed: 0, skipped: 0, failures: [], files: [] };
 
-export const failed = (why: string): Result => ({ ...PASSED, passed: 0, failed: 1, failures: [`FAILED ${why}`] });
+export const failed = (why: string): Result => ({
+  ...PASSED,
+  passed: 0,
+  failed: 1,
+  failures: [`FAILED ${why}`],
+});
 
 /** The ten slowest files, and each stage against its budget. A slow machine fails no test, so an overrun is only marked. */
 export function profileOf(results: readonly Result[], stages: readonly StageTime[]): string[] {
@@ -33,7 +38,12 @@ export function profileOf(results: readonly Result[], stages: readonly StageTime
     budgetMs === undefined
       ? `  ${clock(ms)}  ${name}`
       : `  ${clock(ms)} of ${clock(budgetMs)}  ${name}${ms > budgetMs ? "  OVER BUDGET" : ""}`;
-  return ["Slowest files:", ...slowest.slice(0, 10).map(({ file, ms }) => line({ name: file, ms })), "Stages:", ...stages.map(line)];
+  return [
+    "Slowest files:",
+    ...slowest.slice(0, 10).map(({ file, ms }) => line({ name: file, ms })),
+    "Stages:",
+    ...stages.map(line),
+  ];
 }
 
 /** All failures, and the closing line that CI reads. */

@@ -10,18 +10,15 @@ const TEXT = String.raw`it's "$HOME" \\ \' \n \c \0101 !! %s ` + "`id` ü\n\ttwo
 const SCRIPT = `cat <<'END'\n${TEXT}END\necho "$LC_ALL $# $(cat)"\nexit 3`;
 
 describe.each(["sh", "bash", "tcsh", "fish"])("with the login shell %s", (shell) => {
-  test.each(["root", "ops"])(
-    "a script of %s arrives unchanged, with its input",
-    async (user) => {
-      local = await localHost({ shell, user });
-      local.program("sudo", 'shift 2; exec "$@"');
-      expect(await local.host.run(SCRIPT, { input: "in" })).toEqual({
-        code: 3,
-        stdout: `${TEXT}C 0 in\n`,
-        stderr: "",
-      });
-    },
-  );
+  test.each(["root", "ops"])("a script of %s arrives unchanged, with its input", async (user) => {
+    local = await localHost({ shell, user });
+    local.program("sudo", 'shift 2; exec "$@"');
+    expect(await local.host.run(SCRIPT, { input: "in" })).toEqual({
+      code: 3,
+      stdout: `${TEXT}C 0 in\n`,
+      stderr: "",
+    });
+  });
 });
 
 /** The lab's tests use the real sudo. */

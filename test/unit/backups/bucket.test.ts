@@ -82,7 +82,9 @@ test("gives up writing to a store that stays busy, and reports the store's reaso
   const to = { host: "127.0.0.1", port: store.port };
   const faulty = await FaultyStore.start({ store: to, random: new Random(SEED), rate: 0, slowMs: 0 });
   faulty.only = "busy";
-  const { result: put, ms } = await onFakeClock(() => targetAt(faulty.port, 2_000).put("one/file", content(new Random(1), 10), signal));
+  const { result: put, ms } = await onFakeClock(() =>
+    targetAt(faulty.port, 2_000).put("one/file", content(new Random(1), 10), signal),
+  );
   await expect(put).rejects.toThrow("the bucket: write one/file: SlowDown: Please try again.");
   expect(ms).toBeLessThan(4_000);
   expect(faulty.counts.busy).toBeGreaterThan(2);

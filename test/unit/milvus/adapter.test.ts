@@ -49,7 +49,9 @@ test("closing a session closes its connection, and opens no other", async () => 
 test("gives up connecting at the deadline if the server never answers", async () => {
   listener = new Listener(net.createServer());
   const address = await listener.address();
-  const { result: opening, ms } = await onFakeClock(() => new MilvusAdapter().session(address, "pw", { callMs: 300 }));
+  const { result: opening, ms } = await onFakeClock(() =>
+    new MilvusAdapter().session(address, "pw", { callMs: 300 }),
+  );
   await expect(opening).rejects.toThrow();
   expect(ms).toBeLessThan(5_000);
 });

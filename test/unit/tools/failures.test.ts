@@ -25,6 +25,11 @@ test("reports each failure with its file, title, and the first lines of its mess
 });
 
 test("reports a file whose tests have passed, but whose afterAll has failed", () => {
-  const file = { ...FILE, name: join(ROOT, "test/a.test.ts"), message: "broken cluster", assertionResults: [passed] };
+  const file = {
+    ...FILE,
+    name: join(ROOT, "test/a.test.ts"),
+    message: "broken cluster",
+    assertionResults: [passed],
+  };
   expect(failuresIn({ ...counts, testResults: [file] })).toEqual(["FAILED test/a.test.ts\n  broken cluster"]);
 });

@@ -21,10 +21,10 @@ test.each([
 
 test("uses the whole budget, even if the next backoff would end after it", async () => {
   const work = failing();
-  const { result, ms } = await onFakeClock(() => retry(work, { initialMs: 3_600_000, maxMs: 3_600_000, budgetMs: 200 }));
-await expect(result).rejects.toThrow(
-    "busy",
+  const { result, ms } = await onFakeClock(() =>
+    retry(work, { initialMs: 3_600_000, maxMs: 3_600_000, budgetMs: 200 }),
   );
+  await expect(result).rejects.toThrow("busy");
   expect(ms).toBe(200);
   expect(work.mock.calls.length).toBeGreaterThan(1);
 });
