@@ -77,7 +77,8 @@ let peer: ObjectsPeer;
 const passwords = new Set([GIVEN]);
 
 beforeAll(async () => {
-  milvus = await StandaloneMilvus.shared();
+  // Not the shared server: after the backup tests, that one denies a granted Query through an alias or after a rename.
+  milvus = await StandaloneMilvus.start();
   [root, peer] = await Promise.all([milvus.open(), new ObjectsPeer(milvus.address, PASSWORD).start(VERSION)]);
   await root.useDatabase({ db_name: "search" });
 });
