@@ -21,7 +21,7 @@ export async function awaitRecovery(ctx: ChangeContext): Promise<boolean> {
   let wasBlocked = false;
   let failure: string | undefined;
   const pending = async (kinds: readonly Blocker["kind"][]): Promise<string | undefined> => {
-    ctx.safePoint();
+    if (wasBlocked) ctx.safePoint();
     const status = await clusterStatus(ctx);
     const found = blockersOf(status).filter(
       ({ kind, peers }) => kinds.includes(kind) && peers.every((peer) => steady.includes(peer)),
