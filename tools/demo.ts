@@ -76,7 +76,8 @@ async function deploy(
 /** Logs a line of Terraform, and shows it if a resource begins or ends, and every half minute in between. */
 function showProgress(line: string): void {
   console.error(line);
-  const event = /\(([^()]+)\): (Creating|Modifying|\w+ complete after \w+|Still .*(?:30|m0?0)s elapsed\])/;
+  const event =
+    /(\w+\.[\w-]+?)(?:_[0-9A-F]{8})?(?: \(\S+\))?: (Creating|Modifying|\w+ complete after \w+|Still .*(?:30|m0?0)s elapsed\])/;
   const [, resource, text] = event.exec(stripVTControlCharacters(line)) ?? [];
   if (text) console.log(`        ${resource}: ${text}`);
 }
